@@ -110,15 +110,17 @@ describe("coterie feed", () => {
     expect(existsSync(fileOf("plain"))).toBe(false);
   });
 
-  test("follows, and does not move the cursor over lines that it could not write", async () => {
+  test("follows, and does not move the cursor over lines that its program has not handled", async () => {
     await begin("piped");
-    const following = start(program, ...reading("piped"), "--follow");
+    // The handler takes the first line, and fails at the next.
+    const handler = ["sh", "-c", `grep '"key":"a"'`];
+    const following = start(program, ...reading("piped"), "--follow", "--", ...handler);
+    const ended = expect(following).rejects.toMatchObject({ code: expect.any(Number) });
     const printed = once(following.child.stdout!, "data");
     await coterie("put piped a x --strict");
     expect(String(await printed)).toContain('"key":"a"');
-    following.child.stdout!.destroy();
     await coterie("put piped b x --strict");
-    await following;
+    await ended;
     expect((await read("piped")).stdout).toContain('"key":"b"');
   });
 });

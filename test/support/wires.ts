@@ -56,7 +56,7 @@ export function whyNoWires(): string | undefined {
     return "needs the right to use /dev/net/tun";
   }
   const { status } = spawnSync("unshare", [...UNSHARE, "true"]);
-  return status === 0 ? undefined : "needs the right to create namespaces";
+  return status === 0 ? undefined : "needs the permission to create namespaces";
 }
 
 /**

@@ -55,21 +55,17 @@ export class OpenBuckets {
       return await work(bucket, mode);
     } catch (error) {
       if (!mayDependOnMode(error)) throw (regions !== "each" && neverMet(error, whole)) || error;
+      if (mode === undefined) await this.lookUp(name, caller);
       await this.all(caller).catch(() => {});
       if (whole.mode !== mode || !isDeepStrictEqual(whole.readNumbers, numbers))
         return work(bucket, whole.mode);
-      if (mode === undefined) await this.refuseIfForbidden(name, caller);
       throw error;
     }
   }
 
-  /** For a bucket that is not in the list, which leaves out those for which the user has no permission. */
-  async refuseIfForbidden(name: string, caller: Caller): Promise<void> {
-    await caller
-      .within(() => this.#store.bucketInfo(name))
-      .catch((error: unknown) => {
-        if (error instanceof CoterieError && error.code === "FORBIDDEN") throw error;
-      });
+  /** For a bucket that is not in the list. Throws if the user has no permission for it, or no majority can tell. */
+  lookUp(name: string, caller: Caller): Promise<BucketInfo | undefined> {
+    return caller.within(() => this.#store.bucketInfo(name));
   }
 
   /** Asks the nodes which buckets there are. */

@@ -460,15 +460,16 @@ export class Store implements AsyncDisposable {
 
   /**
    * Drops a bucket with all its keys, which only a backup can bring back. Nodes free the space in the background.
-   * Needs a majority of the nodes, and the right `admin`. Calls of open buckets of this name fail until it is created
-   * again.
+   * Needs a majority of the nodes, and the permission `admin`. Calls of open buckets of this name fail until it is
+   * created again.
    */
   async dropBucket(name: string, options: DropBucketOptions = {}): Promise<BucketChanged> {
     return this.#admin.drop(name, this.#gate.take("dropBucket", options));
   }
 
   /**
-   * Changes r, w, the time to live or the indexes of a bucket. Needs a majority of the nodes, and the right `admin`.
+   * Changes r, w, the time to live or the indexes of a bucket. Needs a majority of the nodes, and the permission
+   * `admin`.
    *
    * @example
    * await store.alterBucket("sessions", { ttlMs: 3_600_000 });

@@ -60,5 +60,5 @@ test("r and the time to live change at once, and N and the mode by the commands 
   const names = { NEW_NAME: "notes2", "notes.ndjson": join(cluster.directory, "notes.ndjson") };
   await follow("bucket set notes --mode lww", names);
   expect(await run("get notes2 k")).toMatch(/^0: text/);
-  expect(await run("bucket set notes2 --no-ttl")).toMatch(/^0: changed: notes2 +lww +N=2.*W=2\n/);
+  expect(await run("bucket set notes2 --no-ttl")).toMatch(/^0: changed: notes2 +lww +N=2.*W=2$/);
 });

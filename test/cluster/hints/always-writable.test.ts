@@ -53,8 +53,14 @@ test("with all three primaries dead, two fallbacks take puts, gets and deletes; 
     expect({ code, stderr }).toEqual({ code: 4, stderr: expect.stringContaining("strict") });
   }
   await json("put", "carts", "alice", "butter", ...ownsNothing);
-  // Nobody has used this bucket before.
-  await json("put", "unheard", "alice", "bread");
+  // A new bucket needs a majority, and a node that lacks one does not say which buckets there are.
+  for (const line of [
+    "put unheard alice bread",
+    "bucket show unheard",
+    "keys unheard",
+    "bucket list",
+  ])
+    expect(await cluster.run(line.split(" ")), line).toMatchObject({ code: 4 });
 
   const strict = await cluster.run(["put", "carts", "alice", "no", "--strict", "--json"]);
   expect(JSON.parse(strict.stderr).error.message).toContain("strict");
@@ -67,5 +73,5 @@ test("with all three primaries dead, two fallbacks take puts, gets and deletes; 
   );
   expect(sizes).toEqual(primaries.map(() => ["butter".length]));
   expect((await json("get", "carts", "alice", "--strict")).values).toEqual(["butter"]);
-  expect((await json("get", "unheard", "alice", "--strict")).values).toEqual(["bread"]);
+  expect(await cluster.run(["bucket", "show", "unheard"])).toMatchObject({ code: 3 });
 });

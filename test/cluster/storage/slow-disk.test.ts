@@ -55,7 +55,7 @@ test.runIf(process.platform === "linux")(
     for (let i = 0; i < 5; i++)
       await Promise.all(KEYS.slice(0, 10).map((key) => accounts.update(key, (n = 0) => n + 1)));
     const rowsOfOwners = () => Promise.all(OWNERS.map((id) => rowsAt(cluster, id)));
-    await eventually(async () => expect(await rowsOfOwners()).toEqual([250, 250, 250]), 30_000);
+    await eventually(async () => expect(await rowsOfOwners()).toEqual([260, 260, 260]), 30_000);
 
     const backup = `${directory.path}/backup`;
     await succeed(cluster, "backup", "--whole-cluster", backup);

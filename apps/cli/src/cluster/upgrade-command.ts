@@ -1,5 +1,5 @@
 import type { Command } from "@commander-js/extra-typings";
-import { groupByReason } from "@coterie/core";
+import { groupByReason, LOWEST_RUNNING_LEVEL } from "@coterie/core";
 import type { GetStatusResponse, NodeStatus } from "@coterie/wire";
 import { CliError } from "../cli-error.ts";
 import { ClusterAdmin } from "../shared/connection/cluster-admin.ts";
@@ -82,6 +82,8 @@ function stateInWords(response: GetStatusResponse, command: string): string {
   if (featureLevel === nextFeatureLevel) {
     return `No upgrade is in progress. The nodes need release ${oldestRelease} or newer.`;
   }
+  if (featureLevel < LOWEST_RUNNING_LEVEL)
+    return `The nodes are raising the feature level to ${LOWEST_RUNNING_LEVEL} by themselves, and serve when a majority has agreed.`;
   const goBack = `Until the upgrade is finalized, each node can go back to release ${oldestRelease}.`;
   return upgradeBlockers.length > 0
     ? goBack

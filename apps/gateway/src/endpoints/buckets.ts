@@ -88,9 +88,8 @@ export const getBucket = endpoint({
   parameters: { ...BUCKET, ...TIMEOUT },
   answers: { 200: { description: "The bucket.", body: bucketSchema } },
   async answer({ bucket }, call) {
-    const found = await find(call, bucket);
+    const found = (await find(call, bucket)) ?? (await call.buckets.lookUp(bucket, call.caller));
     if (found !== undefined) return json(shown(found));
-    await call.buckets.refuseIfForbidden(bucket, call.caller);
     throw new Problem("BUCKET_UNKNOWN", `there is no bucket "${bucket}"`);
   },
 });

@@ -153,7 +153,10 @@ const EXPIRY_MS_MIN = 1e11;
 const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/^token$/, "To protect a linearizable write with a lock, pass { fence: lock.token }"],
   [/^version$/, "To compare the version of a linearizable key, pass { ifVersion: read.version }"],
-  [/^context$/, "To replace what a read has seen, pass it as the basis"],
+  [
+    /^context$/,
+    "To replace what a read has seen, pass it as the basis, if the call has one. Otherwise leave it out",
+  ],
   [/^group$/, "For the keys of a group, call bucket.group(name) first"],
   [
     /^(ifVersion|fence)$/,

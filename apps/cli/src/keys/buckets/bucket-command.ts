@@ -1,8 +1,9 @@
 import { type Command, InvalidArgumentError, Option } from "@commander-js/extra-typings";
 import { type AlterBucketOptions, type BucketInfo, shortageOfOwners } from "@coterie/client/core";
 import { nodesInWords } from "@coterie/core";
-import type { Bucket } from "@coterie/wire";
+import type { Bucket, ListBucketsResponse } from "@coterie/wire";
 import { CliError } from "../../cli-error.ts";
+import { hearsMajority } from "../../cluster/other-views.ts";
 import { ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
 import {
   addClusterOptions,
@@ -346,16 +347,33 @@ async function warn(terminal: Terminal, cluster: ClusterAdmin, bucket: Bucket): 
 }
 
 async function listAll(terminal: Terminal, options: ClusterOptions): Promise<void> {
-  const { buckets, sizes } = await new ClusterAdmin(options).ask("listBuckets", {
-    withSizes: true,
-  });
+  const cluster = new ClusterAdmin(options);
+  const [listed, status] = await Promise.all([
+    cluster.ask("listBuckets", { withSizes: true }),
+    cluster.ask("getStatus", {}),
+  ]);
+  const isWhole = hearsMajority(status);
+  if (isWhole || listed.buckets.length > 0) printList(terminal, options, listed);
+  if (isWhole) return;
+  throw new CliError(
+    "unavailable",
+    `there may be buckets that ${status.answeredBy} does not know, because it does not reach a majority of the owners`,
+  );
+}
+
+function printList(
+  terminal: Terminal,
+  options: ClusterOptions,
+  { buckets, sizes }: ListBucketsResponse,
+): void {
   const sizeOf = new Map(sizes.map((size) => [size.name, size]));
   if (options.json) {
     const listed = buckets.map((each) => ({
       ...bucketToJson(each),
       ...sizeToJson(sizeOf.get(each.name)),
     }));
-    return printJson(terminal, { buckets: listed });
+    printJson(terminal, { buckets: listed });
+    return;
   }
   if (buckets.length === 0) {
     note(terminal, "there are no buckets; the first write to a name creates one");

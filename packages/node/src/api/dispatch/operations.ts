@@ -166,7 +166,8 @@ const OPERATIONS: OperationTable = {
   explainKey: {
     need: (request) => needOfKeys("read", request.bucket, () => [keyOf(request)]),
     audited: false,
-    serve: ({ operators }, request) => operators.explain(request),
+    serve: async ({ operators }, request) =>
+      (await operators.buckets.lookUp(request.bucket)) ?? operators.explain(request),
   },
   getTopology: {
     ...KNOWN_USERS,
@@ -213,7 +214,7 @@ const OPERATIONS: OperationTable = {
     need: ({ name }) => needOfKeys("any", name),
     audited: false,
     serve: async ({ operators }, request) => {
-      const shown = operators.showBucket(request);
+      const shown = (await operators.buckets.lookUp(request.name)) ?? operators.showBucket(request);
       if (request.withSize && !isFailure(shown))
         [shown.size] = await operators.bucketSizes([shown.bucket!]);
       if (request.withIndexStates && !isFailure(shown))
@@ -224,8 +225,8 @@ const OPERATIONS: OperationTable = {
   findBucket: {
     need: ({ name }) => needOfKeys("any", name),
     audited: false,
-    serve: ({ operators }, { name }) => {
-      const shown = operators.showBucket({ name });
+    serve: async ({ operators }, { name }) => {
+      const shown = (await operators.buckets.lookUp(name)) ?? operators.showBucket({ name });
       return isFailure(shown) ? shown : shown.bucket!;
     },
   },
@@ -299,7 +300,8 @@ const OPERATIONS: OperationTable = {
     need: ({ bucket, acceptLoss }) =>
       bucket === "" || acceptLoss ? "administrator" : { permission: "admin", bucket },
     audited: true,
-    serve: ({ operators }, request) => operators.repairs.begin(request),
+    serve: async ({ operators }, request) =>
+      (await operators.buckets.lookUp(request.bucket)) ?? operators.repairs.begin(request),
   },
 
   backUp: { ...ADMINS_AUDITED, serve: ({ operators }, r) => operators.backUp(r) },

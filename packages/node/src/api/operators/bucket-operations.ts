@@ -159,6 +159,19 @@ export class BucketOperations {
     return unchangedFeed(this.#parts, known, request) ?? answer;
   }
 
+  /**
+   * Asks the owners for a bucket that this node does not know. Unless this fails, the node then has the bucket, or may
+   * say that there is none.
+   */
+  async lookUp(name: string): Promise<Failure | undefined> {
+    const { readiness, buckets, bucketFinder, linearizableBuckets } = this.#parts;
+    const isKnown = (): boolean => !!(buckets.get(name) ?? linearizableBuckets.get(name));
+    if (isKnown() || whyInvalidBucketName(name) !== undefined) return undefined;
+    if (readiness.refusal) return readiness.refusal;
+    const found = await bucketFinder.find(name);
+    return found.type === "refused" && !isKnown() ? found.failure : undefined;
+  }
+
   /** The names whose bucket was dropped, and not created again: those `among` a list, or as many as an answer takes. */
   listDropped(among: readonly string[] = []): { readonly name: string }[] {
     const { buckets, linearizableBuckets } = this.#parts;

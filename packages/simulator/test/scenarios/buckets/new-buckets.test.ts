@@ -1,11 +1,12 @@
 // A majority of the owners creates a bucket, and only a majority can say that there is none.
 import { decodeUtf8, encodeUtf8 } from "@coterie/core";
-import { isFailure } from "@coterie/node";
+import { isFailure, serveOperation } from "@coterie/node";
 import {
   BucketMode,
   BucketSchema,
   create,
   Error_Code,
+  ExplainKeyRequestSchema,
   GetRequestSchema,
   Level,
   ListKeysRequestSchema,
@@ -217,3 +218,30 @@ it("a backup of a minority is incomplete, although it has all writes of the buck
     incompleteBuckets: ["(unknown)"],
   });
 });
+
+it.each(["showBucket", "findBucket", "explainKey", "repair"] as const)(
+  "%s does not deny a bucket that only the silent owners know",
+  async (operation) => {
+    await begin();
+    const caller = { from: "test", identity: undefined };
+    const call = { caller, leftMs: undefined, traceparent: undefined, show: String };
+    const ask = (name: string) => {
+      const request = {
+        ...create(ExplainKeyRequestSchema, { ...PLACE, bucket: name }),
+        name,
+        nodeId: "",
+      };
+      return done(serveOperation(node("n1"), operation, request, call));
+    };
+    s.crash("n1");
+    await done(define("n2"));
+    s.crash("n2", "n3");
+    await s.start("n1");
+    await s.run(5_000);
+    expect(await ask("carts")).toMatchObject(saying(UNAVAILABLE, "majority"));
+    await s.start("n2");
+    await s.run(5_000);
+    expect(isFailure(await ask("carts"))).toBe(false);
+    expect(await ask("other")).toMatchObject({ code: Error_Code.BUCKET_UNKNOWN });
+  },
+);

@@ -8,8 +8,7 @@ import session, { type SessionData } from "express-session";
 interface Store {
   bucket(name: string, options: { merge: "lww"; encoding: "utf8"; regions: Regions }): Bucket;
   rawBucket(name: string): { readNumbers: Record<"n" | "r" | "rMin" | "w", number> | undefined };
-  /** An SDK before 0.8.0 lacks it. */
-  callQueue?(bucket: string, limits: Limits): Queue;
+  callQueue(bucket: string, limits: Limits): Queue;
 }
 
 /** A call that is refused as `OVERLOADED` waits in it, until no call of the queue has succeeded for a time limit. */
@@ -103,7 +102,7 @@ export class CoterieSessionStore extends session.Store {
       );
     }
     this.#bucket = store.bucket(bucket, { merge: "lww", encoding: "utf8", regions });
-    this.#newQueue = (limits) => store.callQueue?.(bucket, limits) ?? { run: (call) => call() };
+    this.#newQueue = (limits) => store.callQueue(bucket, limits);
     this.#writeQueue = this.#newQueue({});
     this.#definition = store.rawBucket(bucket);
     this.#logoutRegions = regions ?? "each";

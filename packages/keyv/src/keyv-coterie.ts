@@ -1,8 +1,7 @@
 /** What the adapter needs of the SDK. It is a shape, so that the stores of `@coterie/client` and `coterie` both fit. */
 interface Store {
   bucket(name: string, options: { merge: "lww"; encoding: "utf8"; regions: Regions }): Bucket;
-  /** An SDK before 0.8.0 lacks it. */
-  callQueue?(bucket: string): Queue;
+  callQueue(bucket: string): Queue;
 }
 
 /** A call that is refused as `OVERLOADED` waits in it, until no call of the queue has succeeded for a time limit. */
@@ -72,7 +71,7 @@ export class KeyvCoterie {
       );
     }
     this.#bucket = store.bucket(bucket, { merge: "lww", encoding: "utf8", regions });
-    this.#newQueue = () => store.callQueue?.(bucket) ?? { run: (call) => call() };
+    this.#newQueue = () => store.callQueue(bucket);
     this.#writeQueue = this.#newQueue();
   }
 

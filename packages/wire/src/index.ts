@@ -1,5 +1,5 @@
 // The functions that create, encode and decode messages must have the same version as the generated code.
-export { create, toBinary } from "@bufbuild/protobuf";
+export { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 export { keyOfCall } from "./call-key.ts";
 export * from "./consumer-records.ts";
 export {

@@ -17,8 +17,7 @@ import {
 interface Store {
   bucket(name: string, options: { encoding: "bytes"; regions: Regions }): Bucket;
   rawBucket(name: string): Definition;
-  /** An SDK before 0.8.0 lacks it. */
-  callQueue?(bucket: string): Queue;
+  callQueue(bucket: string): Queue;
 }
 
 interface Definition {
@@ -121,7 +120,7 @@ export class CoterieProvider {
     }
     this.#bucket = store.bucket(bucket, { encoding: "bytes", regions });
     this.#definition = store.rawBucket(bucket);
-    this.#queue = queues.get(store) ?? store.callQueue?.(bucket) ?? { run: (call) => call() };
+    this.#queue = queues.get(store) ?? store.callQueue(bucket);
     queues.set(store, this.#queue);
     this.#name = name;
     this.#doc = doc;

@@ -9,7 +9,6 @@ export interface AsyncStorage {
   getStore(): unknown;
   run<R>(value: unknown, work: () => R): R;
   /** Forgets everything, until the next `run`. */
-  disable(): void;
 }
 
 /** One run of the function that a caller has passed to `update` or `transact`. */
@@ -40,7 +39,6 @@ export const FUNCTION_TOO_SLOW =
 export class RunningFunctions {
   readonly #waits: Waits;
   readonly #storage: AsyncStorage;
-  #count = 0;
 
   /** Without a storage, this is known only up to the first `await` of a function. */
   constructor(waits: Waits, storage: AsyncStorage = new SynchronousStorage()) {
@@ -51,20 +49,16 @@ export class RunningFunctions {
   /** Rejects when the limits or the store end before `work` does. What `work` does after that is ignored. */
   async run<T>(running: RunningFunction, work: () => Promise<T>, limits: CallLimits): Promise<T> {
     const around = [...this.around, running];
-    this.#count++;
     try {
       const result = this.#storage.run(around, work);
       return await waitInTime(result, limits, this.#waits, FUNCTION_TOO_SLOW);
     } finally {
       running.isOver = true;
-      // While such a storage is in use, Node 20 and 22 do more for each promise of the process.
-      if (--this.#count === 0) this.#storage.disable();
     }
   }
 
   /** The functions within which the present code runs, the outermost first. */
   get around(): readonly RunningFunction[] {
-    if (this.#count === 0) return NONE;
     const all = this.#storage.getStore() as readonly RunningFunction[] | undefined;
     return all?.filter(({ isOver }) => !isOver) ?? NONE;
   }
@@ -91,6 +85,4 @@ class SynchronousStorage implements AsyncStorage {
       this.#value = before;
     }
   }
-
-  disable(): void {}
 }

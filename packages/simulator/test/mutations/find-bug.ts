@@ -90,7 +90,7 @@ async function failuresOf(
   const manifest = createRequire(import.meta.url).resolve("vitest/package.json");
   const args = [
     ...[join(dirname(manifest), "vitest.mjs"), "run", path, "--dir", dirname(path), ...flags],
-    ...["--testNamePattern", title, "--config", pathOf("planting.config.mjs"), "--reporter=json"],
+    ...["--testNamePattern", title, "--config", pathOf("planting.config.mjs")],
   ];
   const env = environmentOf(mutation);
   const output = await new Promise<string>((resolve, reject) => {

@@ -19,6 +19,7 @@ export default {
     },
   ],
   test: {
+    reporters: [["json", { stdout: true }]],
     server: usual.test.server,
     // Scenarios get the built simulator. Its sources would be compiled again for each bug.
     alias: [{ find: /^\.\.\/\.\.\/src\/(.*)\.ts$/, replacement: `${built}/$1.js` }],

@@ -1,4 +1,3 @@
-import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { decodeUtf8, encodeUtf8 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
 import { encodeRowKey, parseRowKey } from "@coterie/shard-engine";
@@ -12,6 +11,7 @@ import {
   DropBucketRequestSchema,
   Error_Code,
   type ExchangeRequest,
+  fromBinary,
   PlanClusterBackupRequestSchema,
   PutRequestSchema,
   ReadBackupChangesRequestSchema,
@@ -20,6 +20,7 @@ import {
   RestoreRowsRequestSchema,
   SetFeedRequestSchema,
   ReadBackupChangesRequest_Step as Step,
+  toBinary,
 } from "@coterie/wire";
 import { afterEach, expect, it } from "vitest";
 import { Scenario, type ScenarioOptions } from "../../../src/scenario/scenario.ts";

@@ -27,5 +27,7 @@ export default {
     testTimeout: 180_000,
     // The usual tests order their files by the durations in this cache.
     cache: false,
+    // A module that was transformed with one bug would be used for the next.
+    fsModuleCache: false,
   },
 };

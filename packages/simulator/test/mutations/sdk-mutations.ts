@@ -54,6 +54,8 @@ export const SDK_MUTATIONS: readonly Mutation[] = [
     copies("a short sleep"),
     "late copies: the date of a write does not count the sleep of its machine",
     edit(CLOCK, ", byWallMs)", ")"),
+    // Otherwise the SDK would notice the early date, and write again.
+    edit(CLOCK, "?.tripMs ?? 0)) {", "?.tripMs ?? 0)) { return false;"),
   ),
   mutationShownBy(
     copies("released SDK"),

@@ -470,7 +470,7 @@ it.each<[string, string[], ScenarioOptions, string]>([
 });
 
 it("a base is incomplete if a node fails whose journal has begun", async () => {
-  await beginWithout(["n3"], SINGLE);
+  await beginWithout(["n3"], { ...SINGLE, nodes: 5 });
   scenario.crash("n2");
   expect(await saveBase("n1")).not.toEqual([]);
 });

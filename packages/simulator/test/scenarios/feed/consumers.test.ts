@@ -290,7 +290,8 @@ it("without onBegin, ends at each start after it has missed changes", async () =
   await missDelete();
   for (const options of [{}, { from: "now", onRetry: () => {} }] as const) {
     const { seen, ended } = consume(store, () => {}, options);
-    expect([await done(orError(ended)), seen]).toMatchObject([MISSED, []]);
+    const end = await done(Promise.race([orError(ended), scenario.world.sleep(30_000)]));
+    expect([end, seen]).toMatchObject([MISSED, []]);
   }
 });
 

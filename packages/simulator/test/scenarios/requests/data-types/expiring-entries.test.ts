@@ -80,7 +80,10 @@ it("a counter that is cleared in its window begins at 0, and leaves nothing afte
   const calls = store.bucket("b", { type: counter() });
   await nextWindow(10_000);
   await until(calls.increment("k", 5, { ttlMs: 10_000 }));
-  await until(calls.delete("k"));
+  await until(calls.delete("k", { w: 3 }));
+  // The note of the removal expires too, whether or not a round drops it.
+  const notes = rowAt("n1")!.siblings.filter(({ tombstone }) => !tombstone);
+  expect(notes.map(({ expiresAtMs }) => typeof expiresAtMs)).toEqual(["number"]);
   await scenario.run(5_000);
   expect((await until(calls.increment("k", 1, { ttlMs: 10_000 }))).value).toBe(1);
   await scenario.run(20_000);

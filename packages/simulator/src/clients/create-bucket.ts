@@ -1,4 +1,5 @@
 import { create } from "@bufbuild/protobuf";
+import { assert } from "@coterie/core";
 import { isFailure } from "@coterie/node";
 import type { Bucket } from "@coterie/quorum";
 import { BucketMode, CreateBucketRequestSchema, Error_Code } from "@coterie/wire";
@@ -41,7 +42,7 @@ export async function createBucket(
   for (let tries = 1; ; tries++) {
     const told = await world.until(operators.createBucket(request), 60_000);
     if (!isFailure(told) || world.geography.regions.length === 0) return;
-    if (tries === TRIES || !OUTVOTED.includes(told.code)) throw new Error(told.message);
+    assert(tries < TRIES && OUTVOTED.includes(told.code), told.message);
     // Distant nodes that have just started need some round trips to connect.
     await world.run(1_000);
   }

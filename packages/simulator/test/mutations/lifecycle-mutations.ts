@@ -289,13 +289,14 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
     edit("client/writes/updates.js", "const keeps = keepExpiry ??", "const keeps = false ??"),
   ),
   mutationShownBy(
-    { file: BEHIND_A_CUT, title: "may not create it" },
-    "new bucket: a linearizable get takes the empty answer of an ordinary bucket",
-    edit("node/requests/get.js", "|| answer.siblings.length === 0", ""),
-  ),
-  mutationShownBy(
-    { file: BEHIND_A_CUT, title: "may not create it" },
+    { file: BEHIND_A_CUT, title: "finds the keys with" },
     "new bucket: a reader that does not know it believes any node",
     edit("client/definitions/bucket-guard.js", "this.#findLinearizable(name)", "undefined"),
+    // As a node of release 0.9.0 does.
+    edit(
+      "node/cluster/buckets/bucket-finder.js",
+      "const isSure = isMajority",
+      "const isSure = true || isMajority",
+    ),
   ),
 ];

@@ -167,7 +167,7 @@ it("a checked key that was never written has not changed in a new epoch", async 
 it("a commit with too little time for its last step is refused without doubt", async () => {
   await begin();
   for (const owner of OWNERS) scenario.world.network.delay(owner, LEADER, 200);
-  expect(await done(lead(550))).toMatchObject({ code: Error_Code.UNAVAILABLE });
+  expect(await done(lead(700))).toMatchObject({ code: Error_Code.UNAVAILABLE });
   await scenario.run(1_000);
   expect(unfinished()).toEqual([]);
 });

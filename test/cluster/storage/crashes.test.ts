@@ -83,8 +83,9 @@ describe("three nodes at N=3 R=W=2", () => {
     expect(endings.map((ending) => ending?.code)).toEqual([0, 0, 0]);
     await cluster.restart("n1", "n2", "n3");
     await cluster.settled();
-    const got = await cluster.run(["get", "carts", "bob"]);
-    expect(got.stdout).toContain("bread");
+    // The put in doubt may have left a sibling.
+    const got = await cluster.run(["get", "carts", "bob", "--json"]);
+    expect(JSON.parse(got.stdout).values).toContain("bread");
   });
 });
 

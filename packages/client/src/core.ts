@@ -95,7 +95,16 @@ export type {
 } from "./options/call-options.ts";
 export type { Indexes, IndexQuery } from "./options/index-types.ts";
 export type { RangeOptions, RangePage } from "./ranges/group-range.ts";
-export type { ClearOptions, EntriesOptions, KeyRange, KeysOptions } from "./ranges/key-range.ts";
+export type {
+  ClearOptions,
+  CountOptions,
+  EntriesOptions,
+  GroupsOptions,
+  KeyRange,
+  KeysOptions,
+  KeysSize,
+  LiveGroup,
+} from "./ranges/key-range.ts";
 export type { LiveKey } from "./ranges/live-keys.ts";
 export { type FailedPut, ManyError, type ManyOptions } from "./ranges/many.ts";
 export type {

@@ -11,8 +11,7 @@ import { type StartFeature, type StartHooks, startFeature } from "./cluster/star
 import { backupFeature } from "./features/backup/backup-feature.ts";
 import { cutsFeature } from "./features/backup/cut/cuts-feature.ts";
 import { type FeedFeature, feedFeature } from "./features/feed/feed-feature.ts";
-import { indexMaintenanceFeature } from "./features/indexes/index-maintenance.ts";
-import { queriesFeature } from "./features/indexes/queries-feature.ts";
+import { indexesFeature } from "./features/indexes/indexes-feature.ts";
 import {
   type LinearizableFeature,
   linearizableFeature,
@@ -72,8 +71,7 @@ export function featuresOf(core: Core, hooks: StartHooks): Features {
     feed,
     backup,
     cutsFeature(core),
-    indexMaintenanceFeature(core),
-    queriesFeature(core),
+    indexesFeature(core),
     collection,
     requests,
     operators,

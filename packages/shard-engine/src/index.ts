@@ -10,6 +10,7 @@ export {
   FIRST_KEY,
   type KeyRange,
   PAGE_BYTES_MAX,
+  prefixEnd,
   type RangeQuestion,
   type RangeRows,
   rangeAfter,
@@ -33,6 +34,7 @@ export type {
   IndexCommand,
   IndexDefinition,
   IndexScan,
+  ScannedEntries,
   WhyUnanswered,
 } from "./commands/index-commands.ts";
 export { type Feed, JOURNAL_TICK_MS } from "./commands/journal-commands.ts";
@@ -92,6 +94,15 @@ export { linearizableKeysOnDisk, rowsOnDisk } from "./disk-contents.ts";
 export { RowValue, storedTerms } from "./indexes/entry-format.ts";
 export { identityOf } from "./indexes/index-catalog.ts";
 export {
+  headOfPosition,
+  isKeyOrder,
+  KEY_ORDERS,
+  keyOfPosition,
+  positionOfKey,
+  positionsOfGroups,
+} from "./indexes/key-order.ts";
+export { sideOf } from "./indexes/key-walk.ts";
+export {
   cutTerm,
   joined,
   rowOfPosition,
@@ -138,7 +149,11 @@ export {
   markReplacement,
   readNodeFacts,
 } from "./offline-store.ts";
-export { decodeListedKeys, type ListedKey } from "./ranges/read-linearizable-range.ts";
+export {
+  decodeListedKey,
+  decodeListedKeys,
+  type ListedKey,
+} from "./ranges/read-linearizable-range.ts";
 export { decodeNamedRows, encodeNames, type NamedRow } from "./ranges/read-named-rows.ts";
 export {
   bucketIdOf,

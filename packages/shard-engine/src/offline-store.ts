@@ -17,6 +17,7 @@ import {
   getMeta,
   INDEX,
   JOURNAL,
+  KEY_ORDER_KEPT,
   LAYOUT,
   LEASE,
   LEAVES,
@@ -185,7 +186,9 @@ export function isUnused(store: OrderedStore): boolean {
   const transaction = store.begin();
   const entries = listMeta(transaction, "");
   transaction.rollback();
-  return entries.every(({ key }) => key === LAYOUT || key.startsWith(ACTOR));
+  return entries.every(
+    ({ key }) => key === LAYOUT || key === KEY_ORDER_KEPT || key.startsWith(ACTOR),
+  );
 }
 
 /**

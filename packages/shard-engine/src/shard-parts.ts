@@ -155,7 +155,8 @@ export class ShardParts {
   readonly answers: {
     [K in QuestionKind]: (transaction: OrderedTransaction, question: QuestionOf<K>) => AnswerTo<K>;
   } = {
-    range: (reading, asked) => readRange(reading, asked, this.meta, this.#eraStore, this.rows),
+    range: (reading, asked) =>
+      readRange(reading, asked, this.meta, this.#eraStore, this.rows, this.#indexes),
     hints: (transaction, scan) => ({ type: "hints", ...this.hints.scan(transaction, scan) }),
     journal: (transaction, question) => this.journals.read(transaction, question),
     leasedJournal: (transaction, question) => this.journals.leased.read(transaction, question),
@@ -166,7 +167,8 @@ export class ShardParts {
     merkle: (transaction, question) => this.rows.merkle(transaction, question),
     collection: (transaction, question) => this.#collector.answer(transaction, question),
     scanLinearizableKeys: (transaction, scan) => this.linearizable.scan(transaction, scan),
-    linearizableRange: (reading, asked) => readLinearizableRange(reading, asked, this.linearizable),
+    linearizableRange: (reading, asked) =>
+      readLinearizableRange(reading, asked, this.linearizable, this.#indexes),
     index: (transaction, scan) => this.#indexes.scan(transaction, scan),
     bucketCounts: (transaction) => this.#counter.answer(transaction, this.#indexes.bucketCounts),
     beginSnapshot: (_, question) => this.#snapshots.begin(question),
@@ -220,6 +222,7 @@ export class ShardParts {
       case "setIndexes":
       case "buildIndexes":
       case "removeEntries":
+      case "settleDeletes":
         return this.#indexes.stage(transaction, command);
       case "setRecovering":
         this.journals.noteRecovery();

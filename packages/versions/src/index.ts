@@ -118,4 +118,4 @@ export {
   type VersionSet,
   type WriteContent,
 } from "./version.ts";
-export { decodeVersions, encodeVersions, operationsOf } from "./version-codec.ts";
+export { decodeVersions, encodeVersions, operationsOf, withoutValues } from "./version-codec.ts";

@@ -52,6 +52,17 @@ export function decodeVersions(bytes: Uint8Array): VersionSet {
   return withTwinsJoined({ context, siblings });
 }
 
+/** The same set with empty values, for a reader that needs only its context. Data types need their entries. */
+export function withoutValues(encoded: Uint8Array): Uint8Array {
+  const { context, siblings } = decodeVersions(encoded);
+  if (siblings.some(({ encoding }) => encoding === "entry")) return encoded;
+  const value = encoded.subarray(0, 0);
+  return encodeVersions({
+    context,
+    siblings: expandTwins(siblings).map((each) => ({ ...each, value })),
+  });
+}
+
 /** The operations of an encoded version set. */
 export interface Operations {
   /** The operations of all siblings and twins, ascending by dot. */

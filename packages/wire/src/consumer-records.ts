@@ -25,18 +25,18 @@ export function consumerOfLock(lock: string): ConsumerId | undefined {
 
 export type SavedKey = readonly [key: string, group?: string];
 
-/**
- * How far a consumer has come. Release 0.6.0 reads only `clusterId`, `cursor` and the last key of `listing`. These are
- * enough to miss no key, so its processes can take turns with later ones.
- */
+/** How far a consumer has come. */
 export interface ConsumerPosition {
   /** A restore brings positions to a cluster that does not know their cursors. The consumer then begins again. */
   readonly clusterId: string;
   readonly cursor: string;
-  /** Until the existing keys are handled: the last one that is, and when the listing began. */
+  /**
+   * Until the existing keys are handled: the last one that is, and when the listing began. Release 0.9.0 lists in
+   * another order, and has other names for that key. So each release begins a listing of the other one again.
+   */
   readonly listing?: {
-    readonly after?: string | undefined;
-    readonly afterGroup?: string | undefined;
+    readonly lastKey?: string | undefined;
+    readonly lastGroup?: string | undefined;
     readonly sinceMs?: number | undefined;
     readonly task?: ConsumerTask | undefined;
   };

@@ -16,8 +16,6 @@ export const POLICY = {
   read: { writes: false, overlaps: "ifSlow" },
   /** A long poll, or a read at which two nodes would hold each other up. */
   unhedgedRead: { writes: false, overlaps: "ifLate" },
-  /** Its caller can ask another node. So it fails if its node is late, or refuses for another reason than load. */
-  optionalRead: { writes: false, overlaps: "never" },
   /** Every node may carry it out, because its operation id and its date make all attempts one write. */
   repeatableWrite: { writes: true, overlaps: "ifSlow" },
   /** A linearizable write that names a version or a floor. Only one attempt can be carried out. */
@@ -200,7 +198,7 @@ export class Attempts<Node extends object> {
       const isSettled = this.policy === POLICY.exactWrite && verdict.endsDoubt;
       if (isSettled || !this.policy.writes) this.#state = "decided";
       else this.giveUp();
-    } else if (this.policy === POLICY.optionalRead && verdict.code !== "OVERLOADED") this.giveUp();
+    }
     return verdict;
   }
 
@@ -261,7 +259,6 @@ export class Attempts<Node extends object> {
     const node = dueMs > monotonicMs ? dueMs : nodes.choose(purpose, this, monotonicMs);
     if (node === undefined) return FAIL;
     if (typeof node === "number") return { type: "wait", untilMs: Math.min(node, this.deadlineMs) };
-    if (this.policy === POLICY.optionalRead && nodes.isLate(node)) return this.#giveWay();
     return this.#send(node, monotonicMs);
   }
 
@@ -269,7 +266,6 @@ export class Attempts<Node extends object> {
   #overlap(monotonicMs: number, nodes: Nodes<Node>): Step<Node> {
     const { overlaps } = this.policy;
     const isHeldUp = this.isHeldUp(nodes);
-    if (isHeldUp && this.policy === POLICY.optionalRead) return this.#giveWay();
     if (overlaps === "never" || !this.hasTimeAt(monotonicMs)) return AWAIT_ANSWER;
     // Leaving a late node happens once for each fault, so it needs no credit.
     const purpose = this.#hasNewFailure ? "retry" : "failOver";
@@ -305,11 +301,6 @@ export class Attempts<Node extends object> {
     let untilMs = 0;
     for (const { node } of this.#open) untilMs = Math.max(untilMs, nodes.movesUntilMs(node));
     return untilMs;
-  }
-
-  #giveWay(): Step<Node> {
-    this.failed.add(unreachable("it is late"));
-    return FAIL;
   }
 
   #send(node: Node, sentMs: number): Step<Node> {

@@ -81,7 +81,7 @@ export class KeyCallRecord<Options extends CallOptions = CallOptions> extends Ca
     const reach = source.reachOf(bucket, options);
     const fields = keyFieldsOf(bucket, key, options);
     const token = keyToken(bucket, fields.key, fields.groupedKey?.group);
-    super(source, options, { bucket, token, reach, only: undefined });
+    super(source, options, { bucket, token, reach });
     this.bucket = bucket;
     this.key = key;
     this.id = idOfKey(key);
@@ -112,6 +112,8 @@ export interface Request {
    * Default: every reply is.
    */
   accepts?: (body: ClientReply["body"]) => boolean;
+  /** A node that does not know this feature level refuses the call as invalid. Other nodes are asked then. */
+  readonly sinceLevel?: number;
   /** Lets a bookmark or a watch add its fields to each message, and hear of the reply. */
   extension?: { complete(body: ClientCall["body"]): void; note(performed: Performed): void };
   /** Called at once when the request fails. A caller who aborts may make the next call before it gets the error. */

@@ -5,7 +5,7 @@ import { weighCommit } from "@coterie/wire";
 import type { CoterieError } from "../coterie-error.ts";
 import type { BucketGeneration } from "../links/cluster-view.ts";
 import type { NodeLink } from "../links/node-link.ts";
-import { judge, MODE_UNKNOWN, type Verdict } from "../links/verdict.ts";
+import { CALL_UNKNOWN, judge, MODE_UNKNOWN, type Verdict } from "../links/verdict.ts";
 import { reserveMs } from "../time/call-time.ts";
 import { type Attempt, Attempts, POLICY } from "./attempts.ts";
 import type { Performed, Request } from "./call.ts";
@@ -139,8 +139,7 @@ export class RequestDriver {
       return;
     }
     // Without hedges, a request would wait for long at a node that is cut off.
-    const mayMove = number === 1 && policy.overlaps !== "ifSlow" && targets.hasSpare;
-    const hasChoice = policy === POLICY.optionalRead || mayMove;
+    const hasChoice = number === 1 && policy.overlaps !== "ifSlow" && targets.hasSpare;
     const priority = isRepeat && number > 1 ? "begun" : targets.priority;
     const mayLeave = (): boolean => {
       if (this.#attempts.state === "over") return false;
@@ -180,13 +179,14 @@ export class RequestDriver {
     monotonicMs: number,
   ): Verdict {
     const { view } = this.#shared;
-    const { policy, accepts } = this.#request;
+    const { policy, accepts, sinceLevel = 0 } = this.#request;
     const detail = result.type === "notSent" && view.links.isShutOut && view.links.whyForbidden;
     if (detail) return { type: "final", code: "FORBIDDEN", detail };
     if (result.type === "reply") view.noticeEpoch(result.reply.epoch);
     const judged = judge(result, policy.writes, result.type === "notSent" && link.isHeard);
-    const verdict =
-      judged.type === "done" && accepts?.(judged.reply.body) === false ? MODE_UNKNOWN : judged;
+    let verdict = judged;
+    if (judged.type === "done" && accepts?.(judged.reply.body) === false) verdict = MODE_UNKNOWN;
+    else if (judged.type === "final" && link.knownLevel < sinceLevel) verdict = CALL_UNKNOWN;
     const isOutdated =
       result.type === "reply" &&
       this.#bound !== undefined &&
@@ -203,7 +203,7 @@ export class RequestDriver {
   /** Nodes refuse a message of an older generation. So a late copy cannot write to a new bucket of the same name. */
   #nameGeneration({ value }: ClientCall["body"]): void {
     if (value === undefined) return;
-    if (!("key" in value || "group" in value || "keys" in value || "equals" in value)) return;
+    if (!("key" in value || "keys" in value || "prefix" in value)) return;
     this.#bucket = value.bucket;
     this.#bound ??= this.#shared.view.generationOf(value.bucket);
     value.generation = this.#bound.generation;

@@ -160,7 +160,7 @@ export class Targets implements Nodes<NodeLink> {
     progress.priority = "begun";
     const isPinned = policy === POLICY.sameProcess && isRepeat;
     const pinnedTo = isPinned ? this.#receiver?.nodeId : undefined;
-    const nodeId = route.only ?? pinnedTo ?? this.#shared.view.beyond(link, route, number - 1);
+    const nodeId = pinnedTo ?? this.#shared.view.beyond(link, route, number - 1);
     if (policy === POLICY.sameProcess && !isRepeat)
       this.#receiver = { link, nodeId: link.nodeId, process: nodeId ? undefined : link.process };
     return nodeId;
@@ -169,12 +169,11 @@ export class Targets implements Nodes<NodeLink> {
   /** Keeps the client's requests away from a full node for as long as its refusal asks. */
   noteRefusal(link: NodeLink, { code, avoidMs }: Again, monotonicMs: number): void {
     const { waitMs } = this.#request;
-    const route = this.#route;
-    const isAboutLink = route.reach !== "far" && (route.only ?? link.nodeId) === link.nodeId;
+    const isAboutLink = this.#route.reach !== "far";
     if (avoidMs === 0 || !isAboutLink || (code === "OVERLOADED" && waitMs)) return;
     const untilMs = monotonicMs + this.#jittered(avoidMs);
     if (code === "OVERLOADED") {
-      link.credits.noteRefusal(route.bucket ?? "", untilMs);
+      link.credits.noteRefusal(this.#route.bucket ?? "", untilMs);
       return;
     }
     this.#refusers ??= new Map();
@@ -302,8 +301,6 @@ export class Targets implements Nodes<NodeLink> {
     }
     // A write that may have been done would end in doubt in the line.
     if (attempts.mayBeDone) return first;
-    // `Attempts` gives such a read up at once. In the line, it would wait until the connection ends.
-    if (this.#request.policy === POLICY.optionalRead && first.health.isLate) return first;
     return this.#withCredit(first, attempts.deadlineMs, monotonicMs);
   }
 
@@ -390,7 +387,7 @@ export class Targets implements Nodes<NodeLink> {
    * doubt.
    */
   get #needsConnection(): boolean {
-    return this.#route.only === undefined && !this.#shared.failFast;
+    return !this.#shared.failFast;
   }
 
   /** The nodes to ask, first those that were not tried yet. */
@@ -398,10 +395,6 @@ export class Targets implements Nodes<NodeLink> {
     const { view } = this.#shared;
     const { policy, prefersFirstPrimary } = this.#request;
     const route = this.#route;
-    if (route.only !== undefined) {
-      const link = view.links.linkFor(route.only);
-      return link === undefined ? [] : [link];
-    }
     const isIncrement = policy === POLICY.sameProcess;
     if (isIncrement && mayBeDone) return this.#linksToReceiver();
     // All clients send the increments of a key to its first primary. So the values that they get lack nothing, and the

@@ -4,9 +4,9 @@ import { CoterieError } from "../coterie-error.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
 import { Write } from "../messages/write.ts";
 import { refuse } from "../options/option-checks.ts";
-import type { ScanParts } from "../ranges/group-range.ts";
 import type { ClearOptions } from "../ranges/key-range.ts";
 import { liveEntries } from "../ranges/live-keys.ts";
+import type { ScanParts } from "../ranges/pages.ts";
 import { ownKey } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
 import { typedDeletes } from "../writes/write-steps.ts";
@@ -16,7 +16,7 @@ export type Remove = (write: Write, read: RawRead) => Promise<unknown>;
 
 /** A variable that is empty or unset by mistake must not select all keys. */
 export function checkBoundsOfClear(options: ClearOptions): void {
-  for (const name of ["prefix", "from", "to", "after"] as const) {
+  for (const name of ["prefix", "groupPrefix", "from", "to", "after"] as const) {
     if (name in options && (options[name] === undefined || options[name]?.length === 0))
       refuse(
         name,

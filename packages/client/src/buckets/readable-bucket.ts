@@ -13,15 +13,19 @@ import { mergeHasNoIndexes } from "../indexes/declared-indexes.ts";
 import type { ReadOptions } from "../options/call-options.ts";
 import type { IndexQuery } from "../options/index-types.ts";
 import { checkIdentifier } from "../options/option-checks.ts";
-import {
-  type KeyWithRead,
-  type RangeOptions,
-  type RangePage,
-  readRange,
-} from "../ranges/group-range.ts";
-import type { ClearOptions, EntriesOptions, KeysOptions } from "../ranges/key-range.ts";
-import { type LiveKey, liveEntries, liveKeys } from "../ranges/live-keys.ts";
+import { type RangeOptions, type RangePage, readRange } from "../ranges/group-range.ts";
+import type {
+  ClearOptions,
+  CountOptions,
+  EntriesOptions,
+  GroupsOptions,
+  KeysOptions,
+  KeysSize,
+  LiveGroup,
+} from "../ranges/key-range.ts";
+import { type LiveKey, liveEntries, liveGroups, liveKeys, sizeOf } from "../ranges/live-keys.ts";
 import { getMany, type ManyOptions } from "../ranges/many.ts";
+import type { KeyWithRead } from "../ranges/pages.ts";
 import type { CallLimits } from "../time/call-time.ts";
 import { fullKey, type Key, ownKey } from "../values/key.ts";
 import { printedBriefly, printedWithValues } from "../values/printed.ts";
@@ -128,12 +132,30 @@ export abstract class ReadableBucket<
   }
 
   /**
-   * Every live key once, without its values. The order stays the same, so the next page begins `after` the last key of
-   * the one before. All partitions are searched, and each key is read with its quorum. It is no snapshot: a key that is
-   * written or deleted meanwhile may be included or not.
+   * Every live key once, without its values, in the order of the keys' bytes. In a whole bucket, the keys without a
+   * group come first, and then each group. It is no snapshot: a key that is written or deleted meanwhile may be
+   * included or not.
    */
   keys(options: Without<KeysOptions, No> = {} as never): AsyncGenerator<LiveKey, void, undefined> {
     return this.#scope.gate.list("keys", options, (taken) => liveKeys(this.#scope, taken));
+  }
+
+  /** The number of keys that `keys` would yield. The nodes count them, and send no keys. */
+  async count(options: Without<CountOptions, No> = {} as never): Promise<number> {
+    const taken = this.#scope.gate.take("count", options);
+    return (await sizeOf(this.#scope, { keysOnly: true, ...taken })).keys;
+  }
+
+  /** Like `count`, with the bytes of the keys and their values. */
+  async size(options: Without<CountOptions, No> = {} as never): Promise<KeysSize> {
+    return sizeOf(this.#scope, this.#scope.gate.take("size", options));
+  }
+
+  /** Every group that has a live key, in the order of the names. A group costs the same, however large it is. */
+  groups(
+    options: Without<GroupsOptions, No> = {} as never,
+  ): AsyncGenerator<LiveGroup, void, undefined> {
+    return this.#scope.gate.list("groups", options, (taken) => liveGroups(this.#scope, taken));
   }
 
   /** Reads many keys, a limited number at the same time. The first failure is thrown. */
@@ -154,8 +176,8 @@ export abstract class ReadableBucket<
   }
 
   /**
-   * Reads one page of a group's keys, in the order of their bytes. Only for the result of `group`. With a `bookmark`,
-   * the page includes the writes and deletes that it has noted, or the call fails with `BEHIND`.
+   * Reads one page of keys with their values, in the order of `keys`. In a group, it takes a `bookmark`. The page then
+   * includes the writes and deletes that it has noted, or the call fails with `BEHIND`.
    */
   async range(
     options: Without<RangeOptions, No> & Pick<ReadOptions, "bookmark"> = {} as never,
@@ -165,7 +187,7 @@ export abstract class ReadableBucket<
     return this.#inTime(this.#shownPage(await readRange(this.#scope, taken), taken), left);
   }
 
-  /** Like `watch`, for what `range` returns: yields the whole page whenever it has changed. */
+  /** Like `watch`, for what `range` returns in a group: yields the whole page whenever it has changed. */
   watchRange(
     options: Without<RangeOptions, No> & WatchOptions = {} as never,
   ): AsyncGenerator<RangePage<E>, void, undefined> {
@@ -186,11 +208,11 @@ export abstract class ReadableBucket<
 
   async #shownPage(page: RangePage<KeyWithRead>, options: ListOptions): Promise<RangePage<E>> {
     const entries: E[] = [];
-    for (const { key, keyBytes, read } of page.entries) {
-      const found = this.#shownEntry(read, { key, keyBytes }, options);
+    for (const { read, ...names } of page.entries) {
+      const found = this.#shownEntry(read, names, options);
       // The usual entry needs no promise.
       const entry = found instanceof Promise ? await found : found;
-      if (entry !== undefined) entries.push(printedBriefly({ key, keyBytes, ...entry } as E));
+      if (entry !== undefined) entries.push(printedBriefly({ ...names, ...entry } as E));
     }
     return printedWithValues({ entries, next: page.next });
   }
@@ -205,7 +227,7 @@ export abstract class ReadableBucket<
     return shownInList(() => shown(this.#reader.show, read, bucket, key), names, options);
   }
 
-  /** Every live key once, in no particular order. Reads ahead only as fast as the caller takes the entries. */
+  /** Like `keys`, with the values. It reads only as fast as the caller takes the entries. */
   entries(options: Without<EntriesOptions, No> = {} as never): AsyncGenerator<E, void, undefined> {
     return this.#scope.gate.list("entries", options, (taken) => this.#entries(taken));
   }

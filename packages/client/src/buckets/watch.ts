@@ -3,7 +3,8 @@ import type { Sender } from "../attempts/call.ts";
 import type { RequestSender } from "../attempts/request-sender.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { WaitingSender, type Watched } from "../messages/waiting-sender.ts";
-import type { KeyWithRead, RangePage } from "../ranges/group-range.ts";
+import type { RangePage } from "../ranges/group-range.ts";
+import type { KeyWithRead } from "../ranges/pages.ts";
 import type { RawRead } from "../values/raw-value.ts";
 
 /** What a watch takes besides the options of its read. */

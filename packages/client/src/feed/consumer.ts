@@ -24,9 +24,9 @@ import {
   refuse,
 } from "../options/option-checks.ts";
 import type { OptionGate } from "../options/option-table.ts";
-import type { ScanParts } from "../ranges/group-range.ts";
 import { prefixBytes } from "../ranges/key-range.ts";
 import { liveEntries } from "../ranges/live-keys.ts";
+import type { ScanParts } from "../ranges/pages.ts";
 import type { CallLimits } from "../time/call-time.ts";
 import { fullKey, type Key, KeyInGroup, type LiveKey, namesOf, showKey } from "../values/key.ts";
 import type { ListOptions } from "../values/shown.ts";
@@ -295,7 +295,7 @@ export class Consumer<R> {
   ): Promise<ConsumerPosition> {
     const { group, view } = this.#parts;
     const { keeper } = tenure;
-    const [after, afterGroup] = [listing?.after, listing?.afterGroup].map((hex) =>
+    const [after, afterGroup] = [listing?.lastKey, listing?.lastGroup].map((hex) =>
       hex === undefined ? undefined : fromHex(hex),
     );
     const sinceMs = listing?.sinceMs ?? this.#nowMs;
@@ -308,7 +308,11 @@ export class Consumer<R> {
         { key: inGroup ? new KeyInGroup(inGroup, keyBytes) : keyBytes, read },
         tenure,
       );
-      const last = { after: toHex(keyBytes), afterGroup: groupBytes && toHex(groupBytes), sinceMs };
+      const last = {
+        lastKey: toHex(keyBytes),
+        lastGroup: groupBytes && toHex(groupBytes),
+        sinceMs,
+      };
       keeper.moveTo(() => ({ clusterId, cursor, listing: last }));
       if (++handled % KEYS_PER_SAVE !== 0) continue;
       keeper.dropInherited();

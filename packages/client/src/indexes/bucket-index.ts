@@ -1,25 +1,21 @@
 import { create } from "@bufbuild/protobuf";
-import { Backoff, encodeUtf8, inLanes } from "@coterie/core";
-import {
-  BucketMode,
-  type IndexMatch,
-  QueryIndexRequestSchema,
-  type QueryIndexResponse,
-} from "@coterie/wire";
+import { encodeUtf8 } from "@coterie/core";
+import { BucketMode, QueryIndexRequestSchema, type QueryIndexResponse } from "@coterie/wire";
 import { POLICY } from "../attempts/attempts.ts";
-import { READ } from "../attempts/call-queue.ts";
 import { keyFieldsOf } from "../attempts/key-fields.ts";
 import { CoterieError } from "../coterie-error.ts";
-import { receiptOf, siblingOf } from "../messages/key-messages.ts";
-import { GETS_AT_ONCE, LIMITS, rangeFields } from "../messages/range-messages.ts";
+import { LIMITS, rangeFields } from "../messages/range-messages.ts";
 import type { ReadOptions } from "../options/call-options.ts";
 import type { IndexQuery } from "../options/index-types.ts";
 import { checkBound, checkCallOptions } from "../options/option-checks.ts";
 import type { OptionGate } from "../options/option-table.ts";
-import type { RangeOptions, RangePage, ScanParts } from "../ranges/group-range.ts";
+import type { RangeOptions, RangePage } from "../ranges/group-range.ts";
+import type { CountOptions } from "../ranges/key-range.ts";
+import { type Match, readMatches, whenBuilt } from "../ranges/matches.ts";
+import type { ScanParts } from "../ranges/pages.ts";
 import { decodeCursor, encodeCursor } from "../ranges/range-cursor.ts";
 import { type CallLimits, TIME_MS_MIN, waitInTime } from "../time/call-time.ts";
-import { KeyInGroup, type LiveKey, namesOf } from "../values/key.ts";
+import { type LiveKey, namesOf } from "../values/key.ts";
 import { printedWithValues } from "../values/printed.ts";
 import type { RawRead } from "../values/raw-value.ts";
 import type { ListOptions } from "../values/shown.ts";
@@ -27,7 +23,10 @@ import type { DeclaredIndexes } from "./declared-indexes.ts";
 import { Selection } from "./selection.ts";
 
 /** Options of `range` of an index, besides what it selects. */
-type PageOptions = Omit<RangeOptions, "from" | "to" | "prefix" | "after"> &
+type PageOptions = Omit<
+  RangeOptions,
+  "from" | "to" | "prefix" | "after" | "afterGroup" | "groupPrefix"
+> &
   Pick<ReadOptions, "monotonic">;
 
 /** Options of `entries` of an index, besides what it selects. */
@@ -49,7 +48,11 @@ export interface EntryMaker<E> {
   readonly mayHaveDates: boolean;
 }
 
-type Options = IndexQuery & PageOptions;
+/** Options of `count` of an index, besides what it selects. */
+type IndexCountOptions = Omit<StreamOptions, "reverse" | "onUnreadable"> &
+  Pick<CountOptions, "onProgress">;
+
+type Options = IndexQuery & PageOptions & { readonly countOnly?: boolean };
 type Without<No extends string> = { readonly [Name in No]?: never };
 
 /**
@@ -79,15 +82,6 @@ interface Shown {
   readonly value?: unknown;
   readonly siblings?: readonly { readonly value: unknown }[];
 }
-
-/** A key of a node's answer. */
-interface Listed {
-  readonly key: Uint8Array | KeyInGroup;
-  read?: RawRead;
-}
-
-/** How often a query asks again for an index that is being built. The pause doubles. */
-const BUILD_PAUSE_MS = { first: 20, max: 500 };
 
 /**
  * Finds the keys of a bucket by fields of their values (docs/indexes.md). `E` is a key with its read, `Query` is what a
@@ -192,6 +186,36 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
     } while (after !== undefined);
   }
 
+  /** The number of keys that `entries` would yield. The nodes count them, and send no keys. */
+  async count<Count extends number = number>(
+    options: QueryWith<Query, Count> & IndexCountOptions & Without<No> = {} as never,
+  ): Promise<number> {
+    const { gate, kvClient, newQueue } = this.#parts;
+    const { onProgress, ...taken } = gate.take(
+      "index.count",
+      options as Options & IndexCountOptions,
+    );
+    const selection = new Selection(taken, this.#maker.mayHaveDates);
+    let keys = 0;
+    // A schema may see other dates in a value than the index does, and only the values tell.
+    if (selection.hasDates && this.#maker.mayHaveDates) {
+      for await (const _ of this.#entries(taken)) if (++keys % LIMITS.max === 0) onProgress?.(keys);
+      return keys;
+    }
+    const asked = { countOnly: true, ...taken };
+    const queue = newQueue(asked);
+    let after: Uint8Array | undefined;
+    do {
+      const page = await queue.run(() =>
+        this.#page(selection, kvClient.sender.timeLeft(asked), after, LIMITS.max, taken),
+      );
+      keys += page.counted + page.found.length;
+      onProgress?.(keys);
+      after = page.next;
+    } while (after !== undefined);
+    return keys;
+  }
+
   /**
    * Resolves when the index can answer queries, however long it takes to build. `timeoutMs` limits each request, and
    * `signal` the wait. It fails if the first request does, and outlasts later outages. `onProgress` gets the share that
@@ -206,7 +230,7 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
     const nothing = new Selection({ equals: ["\0"] }, false);
     const ask = () => this.#ask(nothing, kvClient.sender.timeLeft(limits), undefined, 1);
     let highest = 0;
-    await this.#whenBuilt(ask, limits.signal, (builtShare) => {
+    await whenBuilt(kvClient, ask, limits.signal, (builtShare) => {
       // Each answer may tell of another replica.
       highest = Math.max(highest, builtShare);
       onProgress?.(highest);
@@ -240,39 +264,27 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
     after: Uint8Array | undefined,
     limit: number,
     ofGet?: Options,
-  ): Promise<{ found: Required<Listed>[]; next: Uint8Array | undefined }> {
+  ): Promise<{ found: Match[]; next: Uint8Array | undefined; counted: number }> {
     const { bucket, kvClient } = this.#parts;
     const ask = () => this.#ask(selection, left, after, limit);
     const hasTime = (_: number, pauseMs: number): boolean => left().timeoutMs > 2 * pauseMs;
-    const answer = await this.#whenBuilt(ask, left().signal, hasTime);
-    const isEmpty = after === undefined && answer.matches.length + answer.next.length === 0;
+    const answer = await whenBuilt(kvClient, ask, left().signal, hasTime);
+    const isEmpty =
+      after === undefined &&
+      !answer.count?.keys &&
+      answer.matches.length + answer.next.length === 0;
     if (isEmpty && selection.hasNumberAsText)
       this.#parts.gate.warn(
         `a query of index "${this.name}" has found nothing, and its bound is a number in a text. If the field is a number, convert the bound with Number()`,
       );
-    const receipt = receiptOf(answer.receipt);
-    const keys = answer.matches.map((match) => this.#keyOf(match, receipt));
-    const queue = this.#parts.newQueue(ofGet ?? left());
-    const readAgain = async (each: Listed): Promise<void> => {
-      const read = await queue.run(() => kvClient.get(bucket, each.key, ofGet ?? left()), READ);
-      // The key may have changed since the node has checked it.
-      if (read.siblings.some((value) => selection.matches(value, this.#fields))) each.read = read;
-    };
-    const unread = keys.filter(({ read }) => read === undefined);
-    await inLanes(unread, () => GETS_AT_ONCE, readAgain);
-    const found = keys.filter((each): each is Required<Listed> => each.read !== undefined);
-    return { found, next: answer.next.length > 0 ? answer.next : undefined };
-  }
-
-  /** As in a range, a key still needs a get if it is too large, or if this client has repeated a write of it. */
-  #keyOf({ group, entry }: IndexMatch, receipt: RawRead["receipt"]): Listed {
-    const { bucket, kvClient } = this.#parts;
-    const { siblings, tooLarge, version } = entry!;
-    const key = group.length === 0 ? entry!.key : new KeyInGroup(group, entry!.key);
-    const context = tooLarge ? undefined : kvClient.contextInPage(bucket, key, entry!.context);
-    if (context === undefined) return { key };
-    const read = { siblings: siblings.map(siblingOf), context, receipt };
-    return { key, read: version === undefined ? read : { version, ...read } };
+    const found = await readMatches(answer, {
+      kvClient,
+      bucket,
+      options: () => ofGet ?? left(),
+      fits: ({ siblings }) => siblings.some((value) => selection.matches(value, this.#fields)),
+    });
+    const next = answer.next.length > 0 ? answer.next : undefined;
+    return { found, next, counted: answer.count?.keys ?? 0 };
   }
 
   /** Without any, every value matches. */
@@ -282,26 +294,6 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
     return (
       indexes.fieldsOf(this.name) ?? known?.find(({ name }) => name === this.name)?.fields ?? []
     );
-  }
-
-  async #whenBuilt(
-    ask: () => Promise<QueryIndexResponse>,
-    signal: AbortSignal | undefined,
-    goesOn: (builtShare: number, pauseMs: number) => boolean,
-  ): Promise<QueryIndexResponse> {
-    let builtShare: number | undefined;
-    const backoff = new Backoff(BUILD_PAUSE_MS);
-    for (;;) {
-      const pauseMs = backoff.nextMs();
-      try {
-        return await ask();
-      } catch (error) {
-        if (!(error instanceof CoterieError && error.retryable)) throw error;
-        builtShare = error.refusal?.builtShare ?? builtShare;
-        if (builtShare === undefined || !goesOn(builtShare, pauseMs)) throw error;
-      }
-      await this.#parts.kvClient.sender.pause(pauseMs, signal);
-    }
   }
 
   /** A refusal may mean that a declared index was dropped, alone or with its bucket. The query then adds it again. */
@@ -332,7 +324,7 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
     return ready(left(), async (options) => {
       checkCallOptions(options);
       const { level, strict, regions } = keyFieldsOf(bucket, "any", options);
-      const { r = 0, monotonic = false, reverse = false } = options;
+      const { r = 0, monotonic = false, reverse = false, countOnly = false } = options;
       const declared = indexes.fieldsOf(this.name);
       if (!indexes.exists(this.name)) {
         const learning: Promise<unknown> = declared ? indexes.add() : view.refresh();
@@ -341,7 +333,11 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
       }
       const isLinearizable = view.generationOf(bucket).mode === BucketMode.LINEARIZABLE;
       const asked = { bucket, index: this.name, fields: [...(declared ?? [])], reverse, limit };
-      const read = { level, strict, regions, r, monotonic, ...(after && { after }) };
+      const read = {
+        ...{ level, strict, regions, r, monotonic },
+        ...(after && { after }),
+        ...(countOnly && { countOnly, keysOnly: true }),
+      };
       const reach = view.topology.reachOf(bucket, options);
       return kvClient.sender.perform({
         call: kvClient.sender.beginAt({ bucket, reach }, left()),

@@ -148,11 +148,6 @@ export class Locality {
     return this.#failsOver(isBound) ? (this.#far ?? this.#near) : this.#near;
   }
 
-  /** The region that gets such a call in place of the own one. */
-  standInFor(isBound: boolean): Topology | undefined {
-    return this.#failsOver(isBound) ? this.#standIn : undefined;
-  }
-
   /** For the error of a call that another region could have answered. */
   whyNoFailover(isBound: boolean): string | undefined {
     if (this.#standIn === undefined || this.#failsOver(isBound)) return undefined;

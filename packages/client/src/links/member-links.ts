@@ -131,26 +131,6 @@ export class MemberLinks {
     for (const seed of this.#options.seeds) this.#byAddress.get(seed)?.connect();
   }
 
-  /** Connects to these members unless `required` of them answer. Returns whether a first attempt is worth a wait. */
-  connectToEnough(members: readonly NodeId[], required: number): boolean {
-    const links = members.flatMap((id) => this.linkTo(id) ?? []);
-    if (links.filter(isUp).length >= required) return false;
-    for (const link of links) if (link.state === "idle") link.connect();
-    if (this.#usable.some((link) => isUp(link) && this.isGateway(link))) return false;
-    return links.some(({ state, whyEnded }) => state === "connecting" && whyEnded === undefined);
-  }
-
-  /** Sorts members: first those that answer this client promptly, then those that answer other nodes. */
-  rank(members: readonly NodeId[]): NodeId[] {
-    const lot = this.judge.drawLot();
-    const tierOf = (id: NodeId): number => {
-      const link = this.linkTo(id);
-      if (!isUp(link)) return this.#topology?.silent.has(id) ? 4 : 3;
-      return link!.health.status(lot, this.#options.clock.monotonicMs());
-    };
-    return [...members].sort((a, b) => tierOf(a) - tierOf(b));
-  }
-
   /**
    * The session to a member. Undefined if its address is not known, or leads to another node. One to another region
    * opens on demand.

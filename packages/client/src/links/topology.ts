@@ -16,8 +16,6 @@ export interface Route {
   /** The place of its key on the ring. The key's primaries are asked first. */
   readonly token?: Token | undefined;
   readonly reach?: Reach | undefined;
-  /** Ask only this node. For facts that one replica reports about itself. */
-  readonly only?: NodeId | undefined;
 }
 
 /** N of buckets whose definition is not known yet. */
@@ -107,7 +105,7 @@ export class Topology {
   primaries(bucket: string, token: Token): readonly NodeId[] {
     // If every owner has every key, a short program saves the tens of milliseconds that the ring takes to compute.
     if (this.#ownerIds.length <= this.#replicasOf(bucket)) return this.#ownerIds;
-    return this.primariesOfPartition(bucket, partitionOf(token, this.partitions));
+    return this.#ringOf(bucket).primaries(partitionOf(token, this.partitions));
   }
 
   /**
@@ -116,10 +114,6 @@ export class Topology {
    */
   preferenceList(bucket: string, token: Token): readonly NodeId[] {
     return this.#ringOf(bucket).preferenceList(partitionOf(token, this.partitions));
-  }
-
-  primariesOfPartition(bucket: string, partition: number): readonly NodeId[] {
-    return this.#ringOf(bucket).primaries(partition);
   }
 
   #replicasOf(bucket: string): number {

@@ -44,13 +44,19 @@ const UNAVAILABLE_AVOID_MS = 1_000;
 const NOT_READY_AVOID_MS = 250;
 
 /** The reply of a node that has not heard of the bucket's mode yet, so it did not look at the key that was meant. */
-export const MODE_UNKNOWN: Verdict = {
+export const MODE_UNKNOWN: Again = {
   type: "again",
   code: "UNAVAILABLE",
   detail: "the node does not know yet that the bucket is linearizable",
   doubt: false,
   waitMs: UNAVAILABLE_WAIT_MS,
   avoidMs: NOT_READY_AVOID_MS,
+};
+
+/** The refusal of a node of the last release, during an upgrade. */
+export const CALL_UNKNOWN: Verdict = {
+  ...MODE_UNKNOWN,
+  detail: "the node runs an earlier release, which does not know this call: upgrade the nodes",
 };
 
 /** The success of a first attempt while another copy of the write may still arrive. */

@@ -1,30 +1,22 @@
 import { clone, create } from "@bufbuild/protobuf";
-import type { NodeId } from "@coterie/core";
 import { RepeatedOperations } from "@coterie/versions";
 import {
   BucketMode,
   type Change,
   ChangeSchema,
-  ListKeysRequestSchema,
-  type ListKeysResponse,
   type Sibling,
   UpdateRequestSchema,
   WriteEffect,
 } from "@coterie/wire";
 import { POLICY } from "../attempts/attempts.ts";
-import type { Answer, KeyCallRecord, Message, RequestOf, Sender } from "../attempts/call.ts";
+import type { Answer, KeyCallRecord, RequestOf, Sender } from "../attempts/call.ts";
 import { CallQueue, type CallQueueParts, READ } from "../attempts/call-queue.ts";
 import { NOTHING } from "../attempts/key-fields.ts";
 import type { Operation } from "../attempts/operation.ts";
 import type { RequestSender } from "../attempts/request-sender.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { ClusterView } from "../links/cluster-view.ts";
-import type {
-  CallOptions,
-  PutOptions,
-  ReadOptions,
-  TouchOptions,
-} from "../options/call-options.ts";
+import type { PutOptions, ReadOptions, TouchOptions } from "../options/call-options.ts";
 import { Recent } from "../recent.ts";
 import type { Written } from "../result.ts";
 import type { CallLimits } from "../time/call-time.ts";
@@ -336,27 +328,6 @@ export class KvClient {
         });
       },
     };
-  }
-
-  /**
-   * Returns one page of the keys that a replica has in a partition, and the keys of the partitions in `further` that
-   * fit into the answer. `epoch` is that of the replica's ring. Under another ring it may have none of these keys.
-   */
-  async listKeys(
-    only: NodeId,
-    asked: Pick<Message<"listKeys">, "bucket" | "partition" | "from" | "further" | "limit">,
-    options: CallOptions,
-    givesWay: boolean,
-  ): Promise<ListKeysResponse & { readonly epoch: number }> {
-    const { bucket } = asked;
-    const reach = this.#view.topology.reachOf(bucket, options);
-    return this.sender.perform({
-      call: this.sender.beginAt({ bucket, reach, only }, options),
-      kind: "listKeys",
-      policy: givesWay ? POLICY.optionalRead : POLICY.read,
-      message: () => create(ListKeysRequestSchema, { withGroups: true, ...asked }),
-      read: (answer, { epoch }) => ({ ...answer, epoch }),
-    });
   }
 
   /**

@@ -1,6 +1,6 @@
 import { bytesEqual, compareBytes, inLanes, toHex } from "@coterie/core";
 import { type RepeatedOperations, readContextToken } from "@coterie/versions";
-import type { GetRangeRequest, GetRangeResponse } from "@coterie/wire";
+import type { GetRangeRequest, GetRangeResponse, KeyCount } from "@coterie/wire";
 import { NOTHING } from "../attempts/key-fields.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { ReadOptions } from "../options/call-options.ts";
@@ -8,28 +8,30 @@ import { type Key, keyBytes } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
 import { receiptOf, siblingOf } from "./key-messages.ts";
 
-/** Selects keys of a group by their order. */
-export interface GroupBounds {
-  /** Only in a group: this key and higher ones, in both directions. */
+/** Selects keys by their order. */
+export interface KeyBounds {
+  /** This key and higher ones, in both directions. */
   readonly from?: Key | undefined;
-  /** Only in a group: keys below this one, in both directions. */
+  /** Keys below this one, in both directions. */
   readonly to?: Key | undefined;
 }
 
 /** Options of one `GetRange`. */
-export interface PageOptions extends ReadOptions, GroupBounds {
+export interface PageOptions extends ReadOptions, KeyBounds {
   readonly prefix?: Key | undefined;
   readonly after?: Key | undefined;
   readonly reverse?: boolean | undefined;
   readonly limit?: number | undefined;
   /** The reads need only their contexts. */
   readonly keysOnly?: boolean | undefined;
+  readonly countOnly?: boolean | undefined;
 }
 
 /** The answer to one `GetRange`. It may be short or empty, and still have a `next`. */
 export interface RawPage {
   readonly entries: readonly { readonly key: Uint8Array; readonly read: RawRead }[];
   readonly next: Uint8Array | undefined;
+  readonly count: KeyCount | undefined;
 }
 
 type Bound = "from" | "to" | "prefix" | "after";
@@ -40,8 +42,11 @@ export const GETS_AT_ONCE = 16;
 /** The fields of a request that say what to read. Throws a `CoterieError`. */
 export function rangeFields(
   options: PageOptions,
-): Pick<GetRangeRequest, "$typeName" | Bound | "reverse" | "limit" | "keysOnly" | "r"> {
-  const { limit, reverse = false, keysOnly = false, r = 0 } = options;
+): Pick<
+  GetRangeRequest,
+  "$typeName" | Bound | "reverse" | "limit" | "keysOnly" | "countOnly" | "r"
+> {
+  const { limit, reverse = false, keysOnly = false, countOnly, r = 0 } = options;
   if (limit !== undefined && !(Number.isInteger(limit) && limit >= 1 && limit <= LIMITS.max)) {
     const advice = "entries() reads any number of keys";
     throw new CoterieError(
@@ -60,6 +65,7 @@ export function rangeFields(
     reverse,
     limit,
     keysOnly,
+    countOnly,
     r,
   };
 }
@@ -121,6 +127,7 @@ export async function pageOf(
   return {
     entries: entries.filter(({ isByGet, read }) => !isByGet || read.siblings.length > 0),
     next: answer.next.length > 0 ? answer.next : undefined,
+    count: answer.count,
   };
 }
 

@@ -16,27 +16,34 @@ const EXPIRY = ["ttlMs", "expiresAtMs"];
 const TOUCH = [...EXPIRY, ...LIMITS, "level", "strict", "regions", "w", "bookmark"];
 const CONDITIONS = ["ifVersion", "fence"];
 const NOT_IN_BASIS = [...EXPIRY, ...CONDITIONS, "bookmark"];
-const RANGE = ["prefix", "after", "afterGroup", "concurrency"];
 const BOUNDS = ["from", "to"];
+const SELECTED = [...BOUNDS, "prefix", "groupPrefix", "after", "afterGroup"];
 const ORDER = [...BOUNDS, "prefix", "after", "cursor", "reverse", "limit", "bytesMax"];
 const PAGE = [...LIMITS, "level", "strict", "regions", "r", ...ORDER];
 const CODEC = ["schema", "encoding", "definition", "mode", "defaults", "indexes"];
 const WAIT = [...LIMITS, "waitMs", "onWait", "onRenew"];
 
+const listings = (read: readonly string[]) => ({
+  entries: [...read, ...SELECTED, "reverse", "limit", "concurrency", "onUnreadable"],
+  keys: [...read, ...SELECTED, "reverse", "limit", "concurrency"],
+  groups: [...read, "prefix", "after", "reverse", "limit"],
+  count: [...read, ...SELECTED, "onProgress"],
+  size: [...read, ...SELECTED, "onProgress"],
+});
 const READS = {
   get: [...READ, ...BOOKMARK],
   getMany: [...READ, ...BOOKMARK, "concurrency"],
-  range: [...PAGE, "bookmark", "onUnreadable"],
+  range: [...PAGE, "groupPrefix", "afterGroup", "bookmark", "onUnreadable"],
   watch: [...READ, "onRetry"],
   watchRange: [...PAGE, "onRetry", "onUnreadable"],
-  entries: [...READ, ...BOUNDS, "reverse", ...RANGE, "onUnreadable"],
-  keys: [...READ, ...BOUNDS, "reverse", ...RANGE, "limit"],
-  clear: [...READ, "w", ...BOUNDS, ...RANGE, "onProgress"],
+  ...listings(READ),
+  clear: [...READ, "w", ...SELECTED, "concurrency", "onProgress"],
 };
 const QUERY = ["equals", ...BOUNDS, "prefix", "reverse", "onUnreadable"];
 const queries = (read: readonly string[]) => ({
   "index.range": [...read, ...QUERY, "cursor", "limit", "bytesMax"],
   "index.entries": [...read, ...QUERY],
+  "index.count": [...read, "equals", ...BOUNDS, "prefix", "onProgress"],
   "index.ready": [...LIMITS, "onProgress"],
 });
 const FEED = {
@@ -91,11 +98,10 @@ export const OPTION_TABLE = {
     get: [...LIMITS, ...BOOKMARK],
     watch: [...LIMITS, "onRetry"],
     getMany: [...LIMITS, ...BOOKMARK, "concurrency"],
-    range: [...LIMITS, ...ORDER, "bookmark", "onUnreadable"],
+    range: [...LIMITS, ...ORDER, "groupPrefix", "afterGroup", "bookmark", "onUnreadable"],
     watchRange: [...LIMITS, ...ORDER, "onRetry", "onUnreadable"],
-    entries: [...LIMITS, ...BOUNDS, "reverse", ...RANGE, "onUnreadable"],
-    keys: [...LIMITS, ...BOUNDS, "reverse", ...RANGE, "limit"],
-    clear: [...LIMITS, ...BOUNDS, ...RANGE, "onProgress"],
+    ...listings(LIMITS),
+    clear: [...LIMITS, ...SELECTED, "concurrency", "onProgress"],
     ...queries(LIMITS),
     ...FEED,
     ...ATOMIC,

@@ -1,72 +1,64 @@
-import { compareBytes, compareTokens, encodeUtf8, isWellFormed, type Token } from "@coterie/core";
-import { partitionOf } from "@coterie/hash-ring";
-import { keyToken } from "@coterie/hash-ring/internal";
+import { encodeUtf8, isWellFormed } from "@coterie/core";
 import { CoterieError } from "../coterie-error.ts";
-import type { GroupBounds } from "../messages/range-messages.ts";
+import type { KeyBounds } from "../messages/range-messages.ts";
 import type { CallOptions, ReadOptions, WriteOptions } from "../options/call-options.ts";
-import { groupBytes, type Key, keyBytes } from "../values/key.ts";
+import type { Key } from "../values/key.ts";
 import type { ListOptions } from "../values/shown.ts";
 import type { ManyOptions } from "./many.ts";
 
-/** Selects keys of a bucket. */
-export interface KeyRange {
-  /**
-   * Only keys that begin with this prefix. Keys are spread by hash, so all partitions are searched anyway. But the
-   * values of other keys are not read.
-   */
+/** Selects keys of a bucket or a group. In a whole bucket, `prefix`, `from` and `to` apply to the keys of each group. */
+export interface KeyRange extends KeyBounds {
+  /** Only keys that begin with this prefix. */
   readonly prefix?: Key | undefined;
-  /** Continues after this key, the last one of an earlier page. The key need not exist any more. */
+  /** In a whole bucket: only the keys of the groups whose names begin with this prefix. */
+  readonly groupPrefix?: Key | undefined;
+  /** Continues after this key, in the direction of the read. The key need not exist. */
   readonly after?: Key | undefined;
   /** In a whole bucket: the group of the key `after`, if it has one. */
   readonly afterGroup?: Key | undefined;
 }
 
-/** Options of `entries`. */
-export interface EntriesOptions
-  extends Omit<ReadOptions, "bookmark" | "ifBehind">,
-    ManyOptions,
-    KeyRange,
-    GroupBounds,
-    ListOptions {
-  /** Only in a group: the highest key comes first. */
-  readonly reverse?: boolean | undefined;
-}
+type ScanReadOptions = Omit<ReadOptions, "bookmark" | "ifBehind">;
 
-/** Options of `keys`. */
-export interface KeysOptions extends Omit<EntriesOptions, "onUnreadable"> {
+/** Options of `entries`. */
+export interface EntriesOptions extends ScanReadOptions, ManyOptions, KeyRange, ListOptions {
+  /** The highest key comes first. */
+  readonly reverse?: boolean | undefined;
   /** The highest number of keys. Default: no limit. */
   readonly limit?: number | undefined;
 }
 
+/** Options of `keys`. */
+export type KeysOptions = Omit<EntriesOptions, "onUnreadable">;
+
+/** Options of `groups`. `prefix` and `after` apply to the names of the groups. */
+export type GroupsOptions = ScanReadOptions &
+  Pick<EntriesOptions, "prefix" | "after" | "reverse" | "limit">;
+
+/** A group that has at least one key. */
+export interface LiveGroup {
+  /** Its name as text. Bytes that are not valid UTF-8 appear as U+FFFD. `groupBytes` is exact. */
+  readonly group: string;
+  readonly groupBytes: Uint8Array;
+}
+
+/** Options of `count` and `size`. */
+export interface CountOptions extends ScanReadOptions, KeyRange {
+  /** Called after each page, with the number of keys that are counted so far. */
+  readonly onProgress?: ((keys: number) => void) | undefined;
+}
+
+/** The result of `size`. */
+export interface KeysSize {
+  readonly keys: number;
+  /** Of the keys and their values, with all siblings. Replicas and what the store adds do not count. */
+  readonly bytes: number;
+}
+
 /** Options of `clear`. */
-export interface ClearOptions
-  extends CallOptions,
-    Pick<WriteOptions, "w">,
-    ManyOptions,
-    KeyRange,
-    GroupBounds {
+export interface ClearOptions extends CallOptions, Pick<WriteOptions, "w">, ManyOptions, KeyRange {
   /** Called after each deleted key, with the number of keys that are deleted so far. */
   readonly onProgress?: ((deleted: number) => void) | undefined;
-}
-
-/** What nodes list: a key that has no group, or a whole group. */
-export interface Listed {
-  readonly name: Uint8Array;
-  readonly isGroup: boolean;
-  readonly token: Token;
-}
-
-export function listedOf(bucket: string, name: Uint8Array, isGroup: boolean): Listed {
-  return { name, isGroup, token: keyToken(bucket, name, isGroup ? name : undefined) };
-}
-
-/** The order in which a bucket is listed. */
-export function compareListed(a: Listed, b: Listed): number {
-  return (
-    compareTokens(a.token, b.token) ||
-    Number(a.isGroup) - Number(b.isGroup) ||
-    compareBytes(a.name, b.name)
-  );
 }
 
 export function prefixBytes(prefix: Key): Uint8Array {
@@ -80,41 +72,4 @@ export function prefixBytes(prefix: Key): Uint8Array {
     );
   }
   return typeof prefix === "string" ? encodeUtf8(prefix) : prefix;
-}
-
-/** Selects from the listing of a bucket. */
-export class RangeOfKeys {
-  readonly #prefix: Uint8Array;
-  readonly #after: Uint8Array | undefined;
-  /** That key, or its group. */
-  readonly #start: Listed | undefined;
-
-  constructor(bucket: string, { prefix = "", after, afterGroup }: KeyRange) {
-    this.#prefix = prefixBytes(prefix);
-    this.#after = after === undefined ? undefined : keyBytes(after);
-    const group = afterGroup === undefined ? undefined : groupBytes(afterGroup);
-    if (group !== undefined && after === undefined) {
-      throw new CoterieError("INVALID", "afterGroup is the group of the key `after`: pass both");
-    }
-    this.#start = this.#after && listedOf(bucket, group ?? this.#after, group !== undefined);
-  }
-
-  /** The first partition that can have keys of the range. */
-  firstPartition(partitions: number): number {
-    return this.#start === undefined ? 0 : partitionOf(this.#start.token, partitions);
-  }
-
-  /** The keys of the range, and the groups that may have some. */
-  async *among(listing: AsyncIterable<Listed>): AsyncGenerator<Listed, void, undefined> {
-    for await (const listed of listing) {
-      const order = this.#start === undefined ? 1 : compareListed(listed, this.#start);
-      const hasPrefix = this.#prefix.every((byte, index) => listed.name[index] === byte);
-      if (listed.isGroup ? order >= 0 : order > 0 && hasPrefix) yield listed;
-    }
-  }
-
-  /** The key after which the range begins in this group. Undefined: at its first key. */
-  afterIn(group: Listed): Uint8Array | undefined {
-    return this.#start && compareListed(group, this.#start) === 0 ? this.#after : undefined;
-  }
 }

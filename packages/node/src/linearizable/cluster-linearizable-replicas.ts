@@ -5,10 +5,11 @@ import type {
   LinearizableKey,
   LinearizablePlacement,
   LinearizableReplicas,
+  LinearizableState,
   NoAnswer,
   ReplicaCallOptions,
 } from "@coterie/quorum";
-import { type Listener, RequestTimers } from "@coterie/quorum/internal";
+import { type Listener, nodesOf, RequestTimers } from "@coterie/quorum/internal";
 import { stepToEpoch } from "@coterie/rebalance";
 import {
   homeRingOf,
@@ -25,10 +26,12 @@ import { AS_TRANSFER, TRANSFER_WORK_MS } from "../cluster/peers/transfer-window.
 import { refusalFromWire } from "../local/wire/refusal.ts";
 import type { LinearizableKeyService } from "./linearizable-key-service.ts";
 import { acceptedFromWire, callToWire, replyFromWire } from "./linearizable-messages.ts";
+import type { SettledDeletes } from "./settled-deletes.ts";
 
 export interface ClusterLinearizableReplicasParts
   extends CoreWith<"cluster" | "ringGossip" | "peers" | "ringRegister" | "installedRing"> {
   readonly linearizableKeyService: LinearizableKeyService;
+  readonly settledDeletes: SettledDeletes;
   /** Every call is a transfer, whatever its deadline. For work that no client waits for. */
   readonly asTransfers?: boolean;
 }
@@ -58,6 +61,11 @@ export class ClusterLinearizableReplicas implements LinearizableReplicas {
   /** No client waits for a transfer, and to go around its replica would send a large state twice. */
   get lateness(): LinearizableReplicas["lateness"] {
     return this.#parts.asTransfers ? undefined : this.#parts.peers.lateness;
+  }
+
+  onDeleted(key: LinearizableKey, { version, intent }: LinearizableState): void {
+    if (intent !== undefined) return;
+    this.#parts.settledDeletes.add(nodesOf(this.placement(key).writeGroups), key.rowKey, version);
   }
 
   placement({ rowKey, n }: LinearizableKey): LinearizablePlacement {

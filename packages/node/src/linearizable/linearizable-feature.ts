@@ -16,9 +16,12 @@ import { LinearizableKeyService } from "./linearizable-key-service.ts";
 import { LinearizableRanges } from "./linearizable-ranges.ts";
 import { LinearizableRequests } from "./linearizable-requests.ts";
 import { LinearizableUpkeep } from "./linearizable-upkeep.ts";
+import { SettledDeletes } from "./settled-deletes.ts";
 
 export interface LinearizableFeature
-  extends Answering<"scanLinearizableKeys" | "linearizableRange" | "transactionStep"> {
+  extends Answering<
+    "scanLinearizableKeys" | "linearizableRange" | "settleDeletes" | "transactionStep"
+  > {
   readonly linearizableBuckets: LinearizableBuckets;
   readonly linearizableKeyService: LinearizableKeyService;
   readonly linearizableReplicas: ClusterLinearizableReplicas;
@@ -41,7 +44,8 @@ export function linearizableFeature(core: Core): LinearizableFeature {
   const linearizableBuckets = new LinearizableBuckets(core);
   const leaseAges = new LeaseAges(clock);
   const linearizableKeyService = new LinearizableKeyService(store, linearizableBuckets, leaseAges);
-  const base = { ...core, linearizableBuckets, linearizableKeyService, leaseAges };
+  const settledDeletes = new SettledDeletes(core);
+  const base = { ...core, linearizableBuckets, linearizableKeyService, leaseAges, settledDeletes };
   const linearizableReplicas = new ClusterLinearizableReplicas(base);
   const clusterClock: Clock = {
     nowMs: () => clockCheck.clusterMs,
@@ -108,6 +112,7 @@ export function linearizableFeature(core: Core): LinearizableFeature {
     },
     close: () => {
       registers.close();
+      settledDeletes.stop();
       linearizableCoordinator.stop();
       transferCoordinator.stop();
       linearizableReplicas.stop();
@@ -117,6 +122,7 @@ export function linearizableFeature(core: Core): LinearizableFeature {
       scanLinearizableKeys: (request) =>
         core.copyPace.serve(request, linearizableKeyService.scan(request)),
       linearizableRange: (request) => ranges.answer(request),
+      settleDeletes: (request) => settledDeletes.answer(request),
       transactionStep: (call) => registers.answer(call),
     },
   };

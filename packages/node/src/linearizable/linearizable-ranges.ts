@@ -41,7 +41,7 @@ import type { CoreWith } from "../cluster/core/core.ts";
 import { askInEpoch } from "../cluster/ring/installed/ask-in-epoch.ts";
 import { withinTime } from "../local/background/within-time.ts";
 import { expiryUnsure, type Failure } from "../local/wire/failure.ts";
-import { PAGE_ENTRIES, rangeOf } from "../local/wire/range.ts";
+import { counted, PAGE_ENTRIES, rangeOf } from "../local/wire/range.ts";
 import { refusalToWire } from "../local/wire/refusal.ts";
 import { receiptToWire } from "../local/wire/write-response.ts";
 import type { LinearizableBuckets } from "./linearizable-buckets.ts";
@@ -212,7 +212,7 @@ export class LinearizableRanges {
   /** Reads the keys that the lists have left open, and looks through intents. */
   async #fill(
     { keys, bound, lookedAt, receipt }: Page,
-    { limit = PAGE_ENTRIES.usual, keysOnly }: GetRangeRequest,
+    { limit = PAGE_ENTRIES.usual, keysOnly, countOnly }: GetRangeRequest,
     { rowKey: first, n }: LinearizableKey,
     deadlineMs: number,
   ): Promise<GetRangeResponse | Failure> {
@@ -251,7 +251,7 @@ export class LinearizableRanges {
     }
     return {
       $typeName: "coterie.v1.GetRangeResponse",
-      entries,
+      ...(countOnly ? counted(entries) : { entries }),
       next: next ?? NOTHING,
       lookedAt,
       receipt: receiptToWire(receipt),
@@ -324,16 +324,36 @@ function agreedKeys(
     }));
 }
 
-/** Applies rule 7 to one key. Undefined if it is deleted. */
+/** Undefined if the key is deleted. */
 function judge(
   key: Uint8Array,
   held: ReadonlyMap<NodeId, ListedKey | undefined>,
   placement: LinearizablePlacement,
   n: number,
 ): PageKey | undefined {
+  const chosen = chosenAmong(held, placement, n);
+  if (typeof chosen === "string") return { key, state: undefined, isOld: chosen === "old" };
+  if (chosen.isGone) return undefined;
+  return {
+    key,
+    state: chosen.state.length > 0 ? readableLinearizableState(chosen.state) : undefined,
+  };
+}
+
+/**
+ * Applies rule 7 to a key that at least one of the replicas has listed. Returns a copy of the chosen state, with its
+ * bytes if any has them. `old`: the ballot is of an older epoch, so the answers of all primaries may show more.
+ */
+export function chosenAmong(
+  held: ReadonlyMap<NodeId, ListedKey | undefined>,
+  placement: Pick<LinearizablePlacement, "epoch" | "writeGroups">,
+  n: number,
+): ListedKey | "old" | "open" {
   const ballots = new Map<NodeId, Ballot | undefined>();
   for (const [node, listed] of held) ballots.set(node, listed?.ballot);
-  const { isReadable, ballot } = readVerdict(placement, n, ballots)!;
+  const verdict = readVerdict(placement, n, ballots);
+  if (verdict === undefined) return "open";
+  const { isReadable, ballot } = verdict;
   const hasIt = (listed: ListedKey | undefined): listed is ListedKey =>
     listed !== undefined && compareBallots(listed.ballot, ballot!) === 0;
   const isOld = LINEARIZABLE_RULES.epochOf(ballot!) < placement.epoch;
@@ -344,11 +364,7 @@ function judge(
         (node) => held.get(node)!.hasPromised,
       )
     : isReadable;
-  if (!isChosen) return { key, state: undefined, isOld };
-  for (const listed of held.values()) {
-    if (!hasIt(listed)) continue;
-    if (listed.isGone) return undefined;
-    if (listed.state.length > 0) return { key, state: readableLinearizableState(listed.state) };
-  }
-  return { key, state: undefined };
+  if (!isChosen) return isOld ? "old" : "open";
+  const copies = [...held.values()].filter(hasIt);
+  return copies.find(({ state }) => state.length > 0) ?? copies[0]!;
 }

@@ -4,6 +4,8 @@ import type {
   GetTopologyResponse,
   ListKeysRequest,
   ListKeysResponse,
+  ListRequest,
+  ListResponse,
   QueryIndexRequest,
   QueryIndexResponse,
   Bucket as WireBucket,
@@ -23,6 +25,7 @@ import { type ChangeGuard, defineBucket } from "./define-bucket.ts";
 import type { ForwardingFacts } from "./key-request.ts";
 import { type KeyFilter, listKeys, ROWS_MAX } from "./list-keys.ts";
 import { IndexQueries } from "./queries/index-queries.ts";
+import { Listings } from "./queries/listings.ts";
 import { RequestPath } from "./serve.ts";
 import { type TopologyParts, topologyOf } from "./topology.ts";
 import { Watches, type WatchesParts } from "./watches/watches.ts";
@@ -55,12 +58,14 @@ export class ClientService {
   readonly path: RequestPath;
   readonly #parts: ClientServiceParts;
   readonly #queries: IndexQueries;
+  readonly #listings: Listings;
 
   constructor(parts: ClientServiceParts) {
     this.#parts = parts;
     this.longPolls = new LongPolls(parts.timers);
     this.path = new RequestPath(parts);
     this.#queries = new IndexQueries(parts, this.path);
+    this.#listings = new Listings(parts, this.path);
     this.watches = new Watches(parts, (read) =>
       this.path.serve("key" in read ? "get" : "getRange", read, { isOwn: true }),
     );
@@ -112,6 +117,19 @@ export class ClientService {
     const level = requestLevelOf(request.r, request.level);
     return this.#parts.observers.observe("query_index", level, request, traceparent, () =>
       this.#queries.query(request, origin),
+    );
+  }
+
+  /** Reads one page of the keys of a bucket, in their order. */
+  list(
+    request: ListRequest,
+    traceparent?: string,
+    origin?: Origin,
+    isShown?: KeyFilter,
+  ): Promise<ListResponse | Failure> {
+    const level = requestLevelOf(request.r, request.level);
+    return this.#parts.observers.observe("list_keys", level, request, traceparent, () =>
+      this.#listings.list(request, origin, isShown),
     );
   }
 

@@ -1,9 +1,9 @@
 import type { RowKey } from "@coterie/core";
 import { contextOwnerOf, PAGE_BYTES_MAX, rowInGroup } from "@coterie/shard-engine";
-import type { Mode } from "@coterie/versions";
-import { create, type RangeEntry, ReceiptSchema } from "@coterie/wire";
+import { hasLiveValue, type Mode } from "@coterie/versions";
+import { create, type RangeEntry, RangeEntrySchema, ReceiptSchema } from "@coterie/wire";
 import { expiryUnsure } from "../local/wire/failure.ts";
-import { PAGE_ENTRIES, rangeOf, whyInvalidRange } from "../local/wire/range.ts";
+import { counted, PAGE_ENTRIES, rangeOf, whyInvalidRange } from "../local/wire/range.ts";
 import { consistencyOf, KEY_BYTES_MAX } from "../local/wire/request-checks.ts";
 import { receiptToWire } from "../local/wire/write-response.ts";
 import { whyNoSuchRead } from "./conditions.ts";
@@ -15,6 +15,7 @@ import { readOf } from "./read-answer.ts";
 
 const NOTHING = new Uint8Array(0);
 const NO_RECEIPT = create(ReceiptSchema);
+const NO_ENTRY = create(RangeEntrySchema);
 
 /** Reads one page of the keys of a group. */
 export const range: KeyOperation<"getRange"> = {
@@ -39,6 +40,9 @@ export const range: KeyOperation<"getRange"> = {
       replicas: rows.replicas,
       entryOf: (key: Uint8Array, versions: Uint8Array) => {
         isUnsure ||= isExpiryUnsure(versions, nowMs, untilMs);
+        // A count needs no context, which is most of the work.
+        if (request.countOnly && request.keysOnly && bucket.mode !== "types")
+          return hasLiveValue(versions, nowMs) ? { ...NO_ENTRY, key } : undefined;
         return rangeEntryOf(
           key,
           rowInGroup(rowKey, key),
@@ -55,14 +59,15 @@ export const range: KeyOperation<"getRange"> = {
     const { entries, lookedAt, next = NOTHING } = page;
     const receipt = receiptToWire(page.receipt);
     const $typeName = "coterie.v1.GetRangeResponse";
-    finish({ $typeName, entries, lookedAt, next, receipt, digest: NOTHING });
+    const found = request.countOnly ? counted(entries) : { entries };
+    finish({ $typeName, lookedAt, next, receipt, digest: NOTHING, ...found });
   },
 
   linearizable: (request, key, keys) => keys.range(request, key),
 };
 
 /** What a get would answer for this version set, as an entry of a page. Undefined if the key has no value. */
-function rangeEntryOf(
+export function rangeEntryOf(
   key: Uint8Array,
   rowKey: RowKey,
   versions: Uint8Array,

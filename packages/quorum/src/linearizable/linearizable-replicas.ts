@@ -60,6 +60,11 @@ export interface LinearizableReplicas
     options: ReplicaCallOptions,
     onRead: Listener<AcceptedRead>,
   ): AcceptedRead | undefined;
+  /** Hears that a state without a value was chosen, which the replicas cannot tell by themselves. */
+  onDeleted?(
+    key: LinearizableKey,
+    state: { readonly version: number; readonly intent?: unknown },
+  ): void;
   /**
    * Asks for a later epoch of the ring. That may do nothing while the present one is young, so callers ask again.
    * `isUrgent`: a key has nearly used up its ballots, and cannot wait.

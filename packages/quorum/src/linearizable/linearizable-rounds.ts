@@ -305,6 +305,7 @@ export class LinearizableRounds {
     }
     histories.note(this.#name, epoch, before, plan.state, needsHistory);
     counters.hear(plan.state.version);
+    if (plan.state.content === undefined) this.#tools.replicas.onDeleted?.(this.#key, plan.state);
     this.#missedRounds = 0;
     this.#answer(open, plan, placement, accepted);
     return "answered";

@@ -79,7 +79,7 @@ export function isChosen(
  * undefined while answers are missing. `isReadable` is false if the state must first be chosen again.
  */
 export function readVerdict(
-  { epoch, writeGroups }: LinearizablePlacement,
+  { epoch, writeGroups }: Pick<LinearizablePlacement, "epoch" | "writeGroups">,
   n: number,
   held: ReadonlyMap<NodeId, Ballot | undefined>,
 ): { readonly isReadable: boolean; readonly ballot: Ballot | undefined } | undefined {

@@ -55,6 +55,10 @@ export class CachedStore implements Required<Omit<OrderedStore, "whyFull">> {
     return this.#store.whyFull;
   }
 
+  get isSlow(): boolean {
+    return this.#store.isSlow === true;
+  }
+
   stats(): StoreStats | undefined {
     return this.#store.stats?.();
   }

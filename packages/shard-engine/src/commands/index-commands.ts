@@ -1,9 +1,11 @@
+import type { RowKey } from "@coterie/core";
+
 /** An index is identified by its bucket and its fields. So nodes need not agree on its name, or on when it began. */
 export interface IndexDefinition {
   readonly bucket: string;
   readonly generation: number;
   readonly linearizable: boolean;
-  /** Paths such as "address.city". */
+  /** Paths such as "address.city". Without any, it is the order of the keys. */
   readonly fields: readonly string[];
 }
 
@@ -25,7 +27,14 @@ interface RemoveEntriesCommand {
   readonly entriesMax: number;
 }
 
-export type IndexCommand = SetIndexesCommand | BuildIndexesCommand | RemoveEntriesCommand;
+/** Names linearizable keys whose delete with this version was chosen. The order of the keys then forgets them. */
+interface SettleDeletesCommand {
+  readonly type: "settleDeletes";
+  readonly deletes: readonly { readonly rowKey: RowKey; readonly version: number }[];
+}
+
+export type IndexCommand =
+  SetIndexesCommand | BuildIndexesCommand | RemoveEntriesCommand | SettleDeletesCommand;
 
 /** Reads the entries of an index that belong to some partitions, in the order of their positions. */
 export interface IndexScan {
@@ -45,6 +54,14 @@ export interface IndexScan {
   readonly view?: number;
   /** So are those of values that have expired by this time. */
   readonly expiredByMs?: number;
+  /** Asks for the marks of the rows. It has a 1 for each partition of which the answer also has the bodies. */
+  readonly tells?: Uint8Array | undefined;
+  /** The bodies need no values. */
+  readonly withoutValues?: boolean;
+  /** Only for the order of the keys, like the next field: the keys that count in each group. `to` may be empty. */
+  readonly keys?: { readonly from: Uint8Array; readonly to: Uint8Array } | undefined;
+  /** After a key of a group, the answer goes on with the next group. */
+  readonly oneOfEachGroup?: boolean;
 }
 
 /** What a shard holds of an index, in all its partitions. */
@@ -61,6 +78,8 @@ export interface ScannedEntries {
   readonly type: "entries";
   /** The positions in the order of the scan, each as a `ByteWriter.block`. */
   readonly positions: Uint8Array;
+  /** For each position, the mark and the body of its row as blocks. See `FoundEntries`. */
+  readonly rows: Uint8Array;
   /** The answer is complete up to this position, which is included. Undefined: to the end of the range. */
   readonly bound: Uint8Array | undefined;
   /** The range begins among more long texts with the same beginning than a scan can sort. The answer is void. */

@@ -33,6 +33,7 @@ export const WRITE_TRAITS: Readonly<Record<WriteCommand["type"], WriteTraits>> =
   setIndexes: { synced: false, forgetsCache: false, countsForQuorum: false },
   buildIndexes: { synced: false, forgetsCache: false, countsForQuorum: false },
   removeEntries: { synced: false, forgetsCache: false, countsForQuorum: false },
+  settleDeletes: { synced: false, forgetsCache: false, countsForQuorum: false },
   linearizable: { synced: true, forgetsCache: false, countsForQuorum: true },
   clearLinearizableKeys: { synced: true, forgetsCache: false, countsForQuorum: false },
   noteDroppedKeys: { synced: true, forgetsCache: false, countsForQuorum: false },

@@ -3,11 +3,11 @@
 // A stored term has only the beginning of a long field, and a hash of the whole. So the entries with one long text lie
 // together, in the order of their later fields. Only different texts with the same beginning are in no order: they are
 // a *tie*. The walk reads each text of a tie from one of its rows, sorts the texts, and goes through them one by one.
-import { ByteWriter, bytesEqual, compareBytes, encodeUtf8, SORTABLE_END } from "@coterie/core";
-import { PAGE_BYTES_MAX, prefixEnd, successor } from "@coterie/versions";
+import { bytesEqual, compareBytes, encodeUtf8, SORTABLE_END } from "@coterie/core";
+import { prefixEnd, successor } from "@coterie/versions";
 import type { IndexScan, ScannedEntries } from "../commands/index-commands.ts";
+import { LOOKED_AT_MAX } from "../ranges/read-range.ts";
 import { decodeFoundRow } from "../row-format/row-codec.ts";
-import { partitionOfRow } from "../row-format/row-key.ts";
 import type { AnySpace, Entry, OrderedTransaction } from "../store/ordered-store.ts";
 import {
   audienceOf,
@@ -18,18 +18,15 @@ import {
   shortened,
   valuesOf,
 } from "./entry-format.ts";
+import { type FoundEntries, READ_ENTRIES_MAX } from "./found-entries.ts";
 import type { Index } from "./index-catalog.ts";
 import { joined, rowOfPosition, sharedLength } from "./positions.ts";
 import { type TermRange, VIEW } from "./terms.ts";
 
-/** An answer ends after this many entries, of whatever partitions, because the shard's writes wait meanwhile. */
-const LOOKED_AT_MAX = 4_096;
-/** For the same reason, a tie has at most this many texts, and their rows this many bytes. */
+/** The shard's writes wait meanwhile. So a tie has at most this many texts, and their rows this many bytes. */
 const TIE_MAX = { texts: 10_000, bytes: 128 << 20 };
 /** To read this many bytes of a row takes about as long as to read an entry. */
 const ROW_BYTES_PER_ENTRY = 512;
-/** Entries that are read from the store at a time. */
-const READ_ENTRIES_MAX = 256;
 /** Fewer hidden entries are read about as fast as they are skipped. */
 const SPAN_ENTRIES_MIN = 64;
 const END = SORTABLE_END.charCodeAt(0);
@@ -58,51 +55,42 @@ export class EntryWalk {
   readonly #transaction: OrderedTransaction<AnySpace>;
   readonly #scan: IndexScan;
   readonly #index: Index;
-  readonly #isWanted: Uint8Array;
-  readonly #positions = new ByteWriter(1_024);
-  #found = 0;
-  #lookedAt = 0;
+  readonly #found: FoundEntries;
   /** The answer is complete up to the position that these two make together. */
   #lastHead = NO_BYTES;
   #lastTail: Uint8Array | undefined;
   #run: Run | undefined;
 
-  /** `isWanted` has a 1 for each partition whose entries count. */
   constructor(
     transaction: OrderedTransaction<AnySpace>,
     scan: IndexScan,
     index: Index,
-    isWanted: Uint8Array,
+    found: FoundEntries,
   ) {
     this.#transaction = transaction;
     this.#scan = scan;
     this.#index = index;
-    this.#isWanted = isWanted;
+    this.#found = found;
   }
 
   /** Undefined if an entry has no row with its text. The index is damaged then. */
-  read(): Pick<ScannedEntries, "positions" | "bound" | "tooManyAlike"> | undefined {
+  read(): Pick<ScannedEntries, "bound" | "tooManyAlike"> | undefined {
     const stop = this.#walk({ stored: keyAtPosition(this.#index.id), whole: NO_BYTES });
     this.#endRun();
     if (stop === "damaged") return undefined;
     const bound = stop === "full" ? joined(this.#lastHead, this.#lastTail!) : undefined;
-    return { positions: this.#positions.finish(), bound, tooManyAlike: stop === "tooManyAlike" };
+    return { bound, tooManyAlike: stop === "tooManyAlike" };
   }
 
   get #isFull(): boolean {
-    return (
-      this.#lastTail !== undefined &&
-      (this.#found >= this.#scan.limit ||
-        this.#lookedAt >= LOOKED_AT_MAX ||
-        this.#positions.length >= PAGE_BYTES_MAX)
-    );
+    return this.#lastTail !== undefined && this.#found.isFull;
   }
 
   #walk(branch: Branch): Stop | undefined {
     const { reverse, limit } = this.#scan;
     let { from, to } = this.#keysOf(branch);
     // One entry beyond the limit shows whether more follow. The reads double if they fall short.
-    let count = Math.min(Math.max(1, limit + 1 - this.#found), READ_ENTRIES_MAX);
+    let count = Math.min(Math.max(1, limit + 1 - this.#found.count), READ_ENTRIES_MAX);
     while (compareBytes(from, to) < 0) {
       const entries = reverse
         ? this.#transaction.rangeDescending("indexEntries", from, to, count)
@@ -134,14 +122,14 @@ export class EntryWalk {
   /** Returns the keys that it has handled, if they are more than this one. `edge` is where the entry's read began. */
   #visit(branch: Branch, entry: Entry, edge: Uint8Array | undefined): TermRange | Stop | undefined {
     if (this.#isFull) return "full";
-    this.#lookedAt++;
+    this.#found.lookedAt++;
     const hidden = this.#noteIfHidden(entry, edge);
     if (typeof hidden === "object") return hidden;
     const tail = entry.key.subarray(branch.stored.length);
     const cut = cutIn(tail);
     if (cut !== undefined) {
       // A hidden entry needs its place only if the answer must end at it.
-      if (hidden && this.#lookedAt < LOOKED_AT_MAX) return undefined;
+      if (hidden && this.#found.lookedAt < LOOKED_AT_MAX) return undefined;
       this.#endRun();
       const beginning = tail.subarray(0, cut);
       const tie = {
@@ -152,10 +140,9 @@ export class EntryWalk {
     }
     this.#lastHead = branch.whole;
     this.#lastTail = tail;
-    if (hidden || !this.#isWanted[partitionOfRow(rowOfPosition(tail), this.#isWanted.length)])
-      return undefined;
-    this.#positions.block(branch.whole.length === 0 ? tail : joined(branch.whole, tail));
-    this.#found++;
+    const rowKey = rowOfPosition(tail);
+    if (!hidden && this.#found.wants(rowKey))
+      this.#found.add(branch.whole.length === 0 ? tail : joined(branch.whole, tail), rowKey);
     return undefined;
   }
 
@@ -247,7 +234,7 @@ export class EntryWalk {
       if (branch === undefined) return "damaged";
       bytes += Math.max(value?.length ?? 0, branch.whole.length);
       // Only the first row counts. An answer that has paid for a large tie should not end at its first entry.
-      if (branches.push(branch) === 1) this.#lookedAt += bytes / ROW_BYTES_PER_ENTRY;
+      if (branches.push(branch) === 1) this.#found.lookedAt += bytes / ROW_BYTES_PER_ENTRY;
     }
   }
 }

@@ -1,10 +1,11 @@
-import { compareBytes, type RowKey, xxh64 } from "@coterie/core";
+import { bytesEqual, compareBytes, type RowKey, xxh64 } from "@coterie/core";
 import { decodeFoundRow } from "../row-format/row-codec.ts";
 import { readUint32 } from "../row-format/uint32.ts";
 import { entriesOf, successor } from "../store/entries-of.ts";
 import type { AnySpace, Entry, OrderedTransaction } from "../store/ordered-store.ts";
 import { entryKey, entryValue, NO_BYTES, storedTerms, valuesOf } from "./entry-format.ts";
 import type { Index, IndexCatalog } from "./index-catalog.ts";
+import { isKeyOrder, keyEntryKey, keyEntryValue, UNSETTLED } from "./key-order.ts";
 import { joined } from "./positions.ts";
 
 const SPACES = ["rows", "linearizableKeys", "indexEntries"] as const;
@@ -47,6 +48,11 @@ export class IndexAudit {
     this.#audited = undefined;
   }
 
+  /** Leaves an index out of the running audit, because nobody knows which entries a damaged row has had. */
+  excuse({ id }: Index): void {
+    this.#audited?.delete(id);
+  }
+
   /** To be called when the entry `key` of a row is put (1) or deleted (-1). */
   changed(index: Index, rowKey: RowKey, key: Uint8Array, value: Uint8Array, sign: 1 | -1): void {
     if (this.#audited?.get(index.id)?.index !== index || !this.#hasPassed(index.space, rowKey))
@@ -60,7 +66,8 @@ export class IndexAudit {
   afterTransaction(committed: boolean): void {
     if (this.#staged.size === 0) return;
     for (const [{ id }, { difference, entries, bytes }] of committed ? this.#staged : []) {
-      const sums = this.#audited!.get(id)!;
+      const sums = this.#audited!.get(id);
+      if (sums === undefined) continue;
       sums.difference ^= difference;
       sums.entries += entries;
       sums.bytes += bytes;
@@ -84,7 +91,7 @@ export class IndexAudit {
       }
       this.#from = NO_BYTES;
     }
-    for (const { index, difference, entries, bytes } of audited) {
+    for (const { index, difference, entries, bytes } of this.#audited!.values()) {
       if (index.isDropped) continue;
       if (difference === 0) this.#catalog.correctSize(index, entries, bytes);
       else this.#onDamaged(index);
@@ -106,12 +113,24 @@ export class IndexAudit {
   #add(space: AuditedSpace, { key, value }: Entry): void {
     if (space === "indexEntries") {
       const sums = this.#audited!.get(readUint32(key, 0));
-      if (sums !== undefined) addStored(sums, key, value, 1);
+      // Only a shard that has heard of it knows that a delete is settled. So the rows do not tell of these entries.
+      if (
+        sums !== undefined &&
+        !(isKeyOrder(sums.index.definition) && bytesEqual(value, UNSETTLED))
+      )
+        addStored(sums, key, value, 1);
       return;
     }
+    const stored = decodeFoundRow(key, value);
+    const id = this.#catalog.keyOrderOf(space)?.id ?? 0;
+    const order = this.#audited!.get(id);
+    // A damaged row takes its entry along when it goes. That is no reason to order all keys again.
+    if (stored === undefined) this.#audited!.delete(id);
+    else if (order !== undefined && keyEntryValue(space, stored) === NO_BYTES)
+      order.difference ^= hashOf(keyEntryKey(id, key), NO_BYTES);
     const indexes = this.#catalog.ofRow(space, key);
     if (indexes === undefined) return;
-    const values = valuesOf(space, decodeFoundRow(key, value));
+    const values = valuesOf(space, stored);
     for (const { id, definition } of indexes) {
       const sums = this.#audited!.get(id);
       if (sums === undefined) continue;

@@ -5,6 +5,7 @@ import { deleteMeta, INDEX, listMeta, putMeta } from "../meta/meta-space.ts";
 import { bucketIdOf, bucketIdsOf } from "../row-format/row-key.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
 import { HiddenSpans } from "./hidden-spans.ts";
+import { isKeyOrder } from "./key-order.ts";
 
 /** The size of an index is stored again after this many changes, so that few commits write a further page. */
 export const UNSAVED_MAX = 1_024;
@@ -38,6 +39,8 @@ const FORMAT = 2;
 interface Saved extends IndexDefinition, Omit<IndexState, "unbuiltFrom" | "unsaved"> {
   readonly from?: string;
   readonly format?: typeof FORMAT;
+  /** Release 0.9.0 does not keep the order of the keys. So that index is stored as dropped, and with this field. */
+  readonly isKept?: boolean;
 }
 
 /** The same text for all definitions of the same index. */
@@ -56,26 +59,29 @@ export function hasReached({ unbuiltFrom }: Index, rowKey: RowKey): boolean {
  * transaction does not commit.
  *
  * Nothing keeps the entries of the first format right. So such an index counts as dropped from the start, and the first
- * commit stores that. Its node then names the index again, and it is built anew from the rows.
+ * commit stores that. Its node then names the index again, and it is built anew from the rows. The same holds for the
+ * order of the keys after an earlier release has run.
  */
 export class IndexCatalog {
   #all: readonly Index[] = [];
   #live: readonly Index[] = [];
   readonly #byBucketId = new Map<string, Index[]>();
+  readonly #keyOrders = new Map<RowChange["space"], Index>();
   readonly #byIdentity = new Map<string, Index>();
   /** How things were before the open transaction. */
   #allBefore: readonly Index[] | undefined;
   readonly #statesBefore = new Map<Index, IndexState>();
-  /** Indexes of the first format whose drop is not stored yet. */
+  /** Outdated indexes whose drop is not stored yet. */
   #outdated: Index[] = [];
 
-  constructor(transaction: OrderedTransaction) {
+  constructor(transaction: OrderedTransaction, hasKeptKeyOrder: boolean) {
     this.#arrange(
       listMeta(transaction, INDEX).map(({ key, value }) => {
         const {
           from,
           format,
           isDropped,
+          isKept,
           entries,
           bytes,
           longLists = 0,
@@ -83,8 +89,8 @@ export class IndexCatalog {
         }: Saved = JSON.parse(decodeUtf8(value));
         const unbuiltFrom = from === undefined ? undefined : fromHex(from);
         const state = { unbuiltFrom, isDropped, entries, bytes, longLists, unsaved: 0 };
-        const isOutdated = format === undefined && !isDropped;
-        if (isOutdated) state.isDropped = true;
+        const isOutdated = isKept ? !hasKeptKeyOrder : format === undefined && !isDropped;
+        if (isOutdated || isKept) state.isDropped = isOutdated;
         const index = indexOf(Number(key.slice(INDEX.length)), definition, state);
         if (isOutdated) this.#outdated.push(index);
         return index;
@@ -102,10 +108,15 @@ export class IndexCatalog {
   }
 
   find(definition: IndexDefinition): Index | undefined {
+    if (isKeyOrder(definition)) return this.keyOrderOf(spaceOf(definition));
     return this.#byIdentity.get(identityOf(definition));
   }
 
-  /** The live indexes of a row's bucket. Undefined if there are none. */
+  keyOrderOf(space: RowChange["space"]): Index | undefined {
+    return this.#keyOrders.get(space);
+  }
+
+  /** The live indexes of fields of a row's bucket. Undefined if there are none. */
   ofRow(space: RowChange["space"], rowKey: RowKey): readonly Index[] | undefined {
     if (this.#byBucketId.size === 0) return undefined;
     const indexes = this.#byBucketId.get(bucketIdOf(rowKey));
@@ -172,6 +183,7 @@ export class IndexCatalog {
         longLists,
         ...definition,
         ...from,
+        ...(isKeyOrder(definition) && { isDropped: true, isKept: !isDropped }),
       };
       putMeta(transaction, INDEX + id, encodeUtf8(JSON.stringify(saved)));
       this.#change(index, 0).unsaved = 0;
@@ -204,8 +216,13 @@ export class IndexCatalog {
     this.#live = all.filter(({ isDropped }) => !isDropped);
     this.#byBucketId.clear();
     this.#byIdentity.clear();
+    this.#keyOrders.clear();
     for (const index of this.#live) {
       const { definition } = index;
+      if (isKeyOrder(definition)) {
+        this.#keyOrders.set(index.space, index);
+        continue;
+      }
       this.#byIdentity.set(identityOf(definition), index);
       for (const id of bucketIdsOf(definition.bucket, definition.generation))
         this.#byBucketId.set(id, [...(this.#byBucketId.get(id) ?? []), index]);
@@ -214,6 +231,9 @@ export class IndexCatalog {
 }
 
 function indexOf(id: number, definition: IndexDefinition, state: IndexState): Index {
-  const space = definition.linearizable ? "linearizableKeys" : "rows";
-  return { id, definition, space, hiddenSpans: new HiddenSpans(), ...state };
+  return { id, definition, space: spaceOf(definition), hiddenSpans: new HiddenSpans(), ...state };
+}
+
+export function spaceOf({ linearizable }: IndexDefinition): RowChange["space"] {
+  return linearizable ? "linearizableKeys" : "rows";
 }

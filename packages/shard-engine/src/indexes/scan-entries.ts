@@ -4,10 +4,12 @@ import { isRefused, type Refused } from "../commands/refusal.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
 import { ringOfEpoch } from "../ring/ring-check.ts";
 import { partitionOfRow } from "../row-format/row-key.ts";
-import type { AnySpace, OrderedTransaction } from "../store/ordered-store.ts";
-import { NO_BYTES } from "./entry-format.ts";
+import type { AnySpace, OrderedStore, OrderedTransaction } from "../store/ordered-store.ts";
 import { EntryWalk } from "./entry-walk.ts";
+import { FoundEntries } from "./found-entries.ts";
 import type { Index } from "./index-catalog.ts";
+import { isKeyOrder } from "./key-order.ts";
+import { walkKeys } from "./key-walk.ts";
 
 /**
  * Answers a scan. The entries of all partitions lie mixed in the order of their terms. So a scan needs one search
@@ -18,7 +20,7 @@ export function scanEntries(
   transaction: OrderedTransaction<AnySpace>,
   scan: IndexScan,
   index: Index | undefined,
-  meta: ShardMeta,
+  { meta, store }: { readonly meta: ShardMeta; readonly store: Pick<OrderedStore, "isSlow"> },
 ): ScannedEntries | Refused | undefined {
   const shardRing = ringOfEpoch(meta, scan.epoch);
   if (isRefused(shardRing)) return shardRing;
@@ -45,10 +47,15 @@ export function scanEntries(
     if (why === undefined) isWanted[partition] = 1;
     else unanswered.push({ partition, why });
   }
-  if (index === undefined || !isWanted.includes(1))
-    return { type: "entries", positions: NO_BYTES, bound: undefined, unanswered };
-  const read = new EntryWalk(transaction, scan, index, isWanted).read();
-  return read && { type: "entries", unanswered, ...read };
+  const found = new FoundEntries(transaction, scan, isWanted, store);
+  let read: Pick<ScannedEntries, "bound" | "tooManyAlike"> | undefined = { bound: undefined };
+  if (index !== undefined && isWanted.includes(1)) {
+    read = isKeyOrder(scan.index)
+      ? { bound: walkKeys(transaction, scan, index.id, found) }
+      : new EntryWalk(transaction, scan, index, found).read();
+  }
+  const [positions, rows] = [found.positions.finish(), found.rows.finish()];
+  return read && { type: "entries", positions, rows, unanswered, ...read };
 }
 
 /** Rows lie in the order of their partitions, so the index is built in all partitions below this number. */

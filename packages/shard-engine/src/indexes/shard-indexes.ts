@@ -1,4 +1,5 @@
-import { bytesEqual, compareBytes, type RowKey } from "@coterie/core";
+import { bytesEqual, CodecError, compareBytes, type RowKey } from "@coterie/core";
+import type { KeyRange } from "@coterie/versions";
 import type { RowChange, RowObserver } from "../changes/row-changer.ts";
 import type {
   IndexCommand,
@@ -11,9 +12,11 @@ import type {
 import { type Refused, refused } from "../commands/refusal.ts";
 import type { ShardStats, Staged } from "../commands/shard-commands.ts";
 import type { BucketCount } from "../commands/shard-questions.ts";
+import { linearizableRowOf } from "../linearizable/linearizable-row-codec.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
+import { getRow } from "../row-format/held-row.ts";
 import { decodeFoundRow, type StoredRow } from "../row-format/row-codec.ts";
-import { tokenOf } from "../row-format/row-key.ts";
+import { parseRowKey, tokenOf } from "../row-format/row-key.ts";
 import { entriesOf } from "../store/entries-of.ts";
 import type {
   AnySpace,
@@ -28,12 +31,23 @@ import {
   entryValue,
   isSameAudience,
   keyAtPosition,
+  NO_BYTES,
   type RowValue,
   storedTerms,
   valuesOf,
 } from "./entry-format.ts";
 import { IndexAudit } from "./index-audit.ts";
 import { hasReached, type Index, IndexCatalog, identityOf, UNSAVED_MAX } from "./index-catalog.ts";
+import {
+  isKeyOrder,
+  keyEntryKey,
+  keyEntryValue,
+  keyInBucket,
+  positionOfKey,
+  positionsInGroup,
+  UNSETTLED,
+  versionOfDelete,
+} from "./key-order.ts";
 import { scanEntries } from "./scan-entries.ts";
 
 type Transaction = OrderedTransaction<AnySpace>;
@@ -43,15 +57,13 @@ const BYTES_PER_ROW = 2_048;
 /** Below every row, and long enough to have a token. */
 const FIRST_ROW = new Uint8Array(8);
 
-interface IndexEntry {
+interface IndexEntry extends Entry {
   readonly index: Index;
-  readonly term: string;
   readonly rowKey: RowKey;
-  readonly audience: Audience;
 }
 
 interface Parts {
-  readonly store: Pick<OrderedStore, "hasIndexEntries">;
+  readonly store: Pick<OrderedStore, "hasIndexEntries" | "isSlow">;
   readonly meta: ShardMeta;
   /** Keys among which are all rows of the bucket. Undefined if it has many, or if the shard is not sure. */
   readonly knownRows: (bucket: IndexDefinition) => readonly RowKey[] | undefined;
@@ -77,7 +89,7 @@ export class ShardIndexes implements RowObserver {
 
   constructor(transaction: Transaction, parts: Parts) {
     this.#parts = parts;
-    this.#catalog = new IndexCatalog(transaction);
+    this.#catalog = new IndexCatalog(transaction, parts.meta.hasKeptKeyOrder);
     this.audit = new IndexAudit(this.#catalog, (index) => this.#noteMismatch(index));
   }
 
@@ -96,7 +108,10 @@ export class ShardIndexes implements RowObserver {
     return this.#damaged.size > 0;
   }
 
-  changed(transaction: Transaction, { space, rowKey, before, after }: RowChange): void {
+  changed(transaction: Transaction, change: RowChange): void {
+    const { space, rowKey, before, after } = change;
+    const order = this.#catalog.keyOrderOf(space);
+    if (order !== undefined && hasReached(order, rowKey)) this.#order(transaction, order, change);
     const indexes = this.#catalog.ofRow(space, rowKey);
     if (indexes === undefined) return;
     const [old, now] = [valuesOf(space, before.stored), valuesOf(space, after)];
@@ -105,16 +120,76 @@ export class ShardIndexes implements RowObserver {
       if (!hasReached(index, rowKey)) continue;
       const lacking = storedTerms(now, index.definition);
       for (const [term, audience] of storedTerms(old, index.definition)) {
-        const entry = { index, term, rowKey, audience };
+        const entry = entryOf(index, term, rowKey, audience);
         if (isSameAudience(audience, lacking.get(term))) lacking.delete(term);
         // A put replaces it, which costs less than a delete.
         else if (lacking.has(term)) this.#count(entry, -1);
         else transaction.delete("indexEntries", this.#count(entry, -1).key);
       }
       for (const [term, audience] of lacking)
-        this.#put(transaction, { index, term, rowKey, audience });
+        this.#put(transaction, entryOf(index, term, rowKey, audience));
       this.#countLongLists(index, old, now);
     }
+  }
+
+  /** Follows a change in the order of the keys. */
+  #order(transaction: Transaction, index: Index, change: RowChange): void {
+    const { space, rowKey, before, after } = change;
+    const [old, now] = [keyEntryValue(space, before.stored), keyEntryValue(space, after)];
+    const isDamaged = before.state === "damaged";
+    // A new delete may hide a value that this replica has missed, although the earlier one was settled.
+    if (old === now && !isDamaged && (now !== UNSETTLED || hasSameState(before.stored!, after!)))
+      return;
+    if (isDamaged) this.audit.excuse(index);
+    let key: Uint8Array;
+    try {
+      key = keyEntryKey(index.id, rowKey);
+    } catch (error) {
+      // The key of the row is damaged. The scrub finds the entry that it has had.
+      if (error instanceof CodecError) return;
+      throw error;
+    }
+    if (old !== undefined) this.#count({ index, rowKey, key, value: old }, -1);
+    if (now === undefined) transaction.delete("indexEntries", key);
+    else this.#put(transaction, { index, rowKey, key, value: now });
+  }
+
+  /** A replica that has gone on to a later state keeps its entry. */
+  #settle(transaction: Transaction, rowKey: RowKey, version: number): void {
+    const order = this.#catalog.keyOrderOf("linearizableKeys");
+    const { stored } = getRow(transaction, rowKey, "linearizableKeys");
+    const state = stored && linearizableRowOf(stored).accepted?.state;
+    if (
+      order !== undefined &&
+      state !== undefined &&
+      (versionOfDelete(state) ?? Infinity) <= version
+    )
+      transaction.delete("indexEntries", keyEntryKey(order.id, rowKey));
+  }
+
+  /**
+   * The first key in a range of the group of `rowKey` that has an entry. An empty key: there is none. Undefined if the
+   * shard cannot tell.
+   */
+  firstKeyIn(
+    transaction: Transaction,
+    space: Index["space"],
+    rowKey: RowKey,
+    range: KeyRange,
+  ): Uint8Array | undefined {
+    const order = this.#catalog.keyOrderOf(space);
+    if (order === undefined || order.unbuiltFrom !== undefined || this.#damaged.has(order))
+      return undefined;
+    const name = parseRowKey(rowKey);
+    const head = keyInBucket(order.id, name, positionOfKey(NO_BYTES, name.keyGroup));
+    const { from, to } = positionsInGroup(head, range);
+    const [entry] = transaction[range.reverse ? "rangeDescending" : "range"](
+      "indexEntries",
+      from,
+      to,
+      1,
+    );
+    return entry?.key.subarray(head.length) ?? NO_BYTES;
   }
 
   #put(transaction: Transaction, entry: IndexEntry): void {
@@ -123,19 +198,19 @@ export class ShardIndexes implements RowObserver {
     entry.index.hiddenSpans.split(key);
   }
 
-  /** Notes that an entry comes (1) or goes (-1), and returns it as it is stored. */
-  #count({ index, term, rowKey, audience }: IndexEntry, sign: 1 | -1): Entry {
-    const key = entryKey(index.id, term, rowKey);
-    const value = entryValue(audience);
+  /** Notes that an entry comes (1) or goes (-1), and returns it. */
+  #count(entry: IndexEntry, sign: 1 | -1): Entry {
+    const { index, rowKey, key, value } = entry;
+    if (value === UNSETTLED) return entry;
     this.#catalog.count(index, key, sign);
     this.audit.changed(index, rowKey, key, value, sign);
-    return { key, value };
+    return entry;
   }
 
   scan(transaction: Transaction, scan: IndexScan): ScannedEntries | Refused {
     const index = this.#catalog.find(scan.index);
     const trusted = index !== undefined && this.#damaged.has(index) ? undefined : index;
-    const scanned = scanEntries(transaction, scan, trusted, this.#parts.meta);
+    const scanned = scanEntries(transaction, scan, trusted, this.#parts);
     if (scanned === undefined) {
       this.#noteMismatch(trusted!);
       return this.scan(transaction, scan);
@@ -147,7 +222,8 @@ export class ShardIndexes implements RowObserver {
   stage(transaction: Transaction, command: IndexCommand): Staged {
     if (command.type === "setIndexes") return this.#set(transaction, command.indexes);
     if (command.type === "buildIndexes") this.#build(transaction, command.rowsMax);
-    else this.#remove(transaction, command.entriesMax);
+    else if (command.type === "removeEntries") this.#remove(transaction, command.entriesMax);
+    else for (const each of command.deletes) this.#settle(transaction, each.rowKey, each.version);
     return { type: "accepted" };
   }
 
@@ -161,7 +237,13 @@ export class ShardIndexes implements RowObserver {
     );
     this.#catalog.replace(dropped, [...wanted.values()], FIRST_ROW);
     for (const index of this.#catalog.live) {
-      const rows = index.unbuiltFrom && knownRows(index.definition);
+      if (index.unbuiltFrom === undefined) continue;
+      const isEmpty = (): boolean => !transaction.range(index.space, NO_BYTES, undefined, 1).length;
+      const rows = isKeyOrder(index.definition)
+        ? isEmpty()
+          ? []
+          : undefined
+        : knownRows(index.definition);
       if (rows !== undefined) this.#buildAtOnce(transaction, index, rows);
     }
     return { type: "accepted" };
@@ -177,7 +259,7 @@ export class ShardIndexes implements RowObserver {
       if (stored === undefined) this.#parts.onDamagedRow(transaction, space, rowKey);
       const values = valuesOf(space, stored);
       for (const [term, audience] of storedTerms(values, definition))
-        this.#put(transaction, { index, term, rowKey, audience });
+        this.#put(transaction, entryOf(index, term, rowKey, audience));
       this.#countLongLists(index, [], values);
     }
     this.#catalog.advance(index, undefined);
@@ -217,9 +299,7 @@ export class ShardIndexes implements RowObserver {
       left -= Math.max(1, lacking.length, value.length / BYTES_PER_ROW);
     }
     // In this order, the store's searches meet the same memory again. That saves a fifth of the time.
-    entries.sort(
-      (a, b) => a.index.id - b.index.id || (a.term < b.term ? -1 : Number(a.term > b.term)),
-    );
+    entries.sort((a, b) => compareBytes(a.key, b.key));
     for (const entry of entries) this.#put(transaction, entry);
     for (const index of unbuilt) {
       if (index.space === space && (next === undefined || !hasReached(index, next)))
@@ -234,13 +314,16 @@ export class ShardIndexes implements RowObserver {
     stored: StoredRow | undefined,
   ): IndexEntry[] {
     const entries: IndexEntry[] = [];
+    const order = this.#catalog.keyOrderOf(space);
+    const value = order && !hasReached(order, rowKey) ? keyEntryValue(space, stored) : undefined;
+    if (value) entries.push({ index: order!, rowKey, key: keyEntryKey(order!.id, rowKey), value });
     let values: RowValue[] | undefined;
     for (const index of this.#catalog.ofRow(space, rowKey) ?? []) {
       if (hasReached(index, rowKey)) continue;
       values ??= valuesOf(space, stored);
       this.#countLongLists(index, [], values);
       for (const [term, audience] of storedTerms(values, index.definition))
-        entries.push({ index, term, rowKey, audience });
+        entries.push(entryOf(index, term, rowKey, audience));
     }
     return entries;
   }
@@ -298,7 +381,7 @@ export class ShardIndexes implements RowObserver {
   /** The entries as a part of the size of their buckets. */
   get bucketCounts(): BucketCount[] {
     return this.#catalog.live
-      .filter(({ bytes }) => bytes > 0)
+      .filter(({ bytes, definition }) => bytes > 0 && !isKeyOrder(definition))
       .map(({ definition: { bucket, generation, linearizable }, bytes }) => ({
         bucket,
         generation,
@@ -328,6 +411,14 @@ function sizeOf(transaction: Transaction, { id, entries, longLists }: Index): In
   const [from, to] = [keyAtPosition(id), keyAtPosition(id + 1)];
   const { length } = transaction.range("indexEntries", from, to, UNSAVED_MAX);
   return { entries: length < UNSAVED_MAX ? length : Math.max(length, entries), longLists };
+}
+
+function entryOf(index: Index, term: string, rowKey: RowKey, audience: Audience): IndexEntry {
+  return { index, rowKey, key: entryKey(index.id, term, rowKey), value: entryValue(audience) };
+}
+
+function hasSameState(a: StoredRow, b: StoredRow): boolean {
+  return bytesEqual(linearizableRowOf(a).accepted!.state, linearizableRowOf(b).accepted!.state);
 }
 
 function isSameValue(a: RowValue, b: RowValue): boolean {

@@ -19,6 +19,8 @@ export const LEAVES = "leaves/";
 export const SCRUBBED = `${LEAVES}scrubbed`;
 /** What `BucketCounter` has saved. Every release takes an entry under `LEAVES` for sums that can be computed again. */
 export const BUCKET_COUNTS = `${LEAVES}buckets`;
+/** The last actor, and how many there were, when the shard last ran with the order of its keys. */
+export const KEY_ORDER_KEPT = `${LEAVES}key-order`;
 /** Facts that the node stores for itself. */
 export const NODE = "node/";
 /** The ring in force, and the id of this node. */

@@ -17,8 +17,10 @@ import {
   ACTOR,
   BUCKET_COUNTS,
   damagedMeta,
+  decodeMeta,
   deleteMeta,
   getMeta,
+  KEY_ORDER_KEPT,
   LAYOUT,
   LINEARIZABLE_KEYS,
   listMeta,
@@ -62,6 +64,8 @@ export class ShardMeta {
   readonly shard: number;
   readonly shards: number;
   readonly actors: ActorId[] = [];
+  /** False if a release that does not know the order of the keys has run last. Every start adds an actor. */
+  readonly hasKeptKeyOrder: boolean;
   #shardRing: ShardRing | undefined;
   #stagedRing: ShardRing | undefined;
   readonly #marks: RecoveryMarks;
@@ -82,6 +86,11 @@ export class ShardMeta {
     const record = getMeta(transaction, RING);
     if (record !== undefined) this.#shardRing = decodeInstalled(record);
     for (const { key } of listMeta(transaction, ACTOR)) this.actors.push(key.slice(ACTOR.length));
+    const sealed = transaction.get("meta", encodeUtf8(KEY_ORDER_KEPT));
+    const kept = sealed && decodeMeta(sealed);
+    this.hasKeptKeyOrder = this.actors.some(
+      (actor) => kept && decodeUtf8(kept) === `${actor} ${this.actors.length}`,
+    );
     this.#marks = new RecoveryMarks(transaction, () => this.#ours());
     const count = getMeta(transaction, LINEARIZABLE_KEYS);
     this.#linearizableKeys = count === undefined ? 0 : new ByteReader(count).varint();
@@ -180,6 +189,8 @@ export class ShardMeta {
     }
     const startedMs = new ByteWriter(8).varint(Math.max(0, Math.floor(nowMs))).finish();
     putMeta(transaction, ACTOR + actor, startedMs);
+    const count = this.actors.length >= ACTORS_MAX ? 1 : this.actors.length + 1;
+    putMeta(transaction, KEY_ORDER_KEPT, encodeUtf8(`${actor} ${count}`));
     this.#staged.push(() => this.actors.push(actor));
   }
 

@@ -10,8 +10,9 @@ import {
   writeBallot,
 } from "../linearizable/linearizable-row-codec.ts";
 import type { LinearizableStore } from "../linearizable/linearizable-store.ts";
+import type { LinearizableRow } from "../linearizable/votes.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
-import { LOOKED_AT_MAX, storedIn } from "./read-range.ts";
+import { type KeyOrder, LOOKED_AT_MAX, storedIn } from "./read-range.ts";
 
 /** One key of `ListedKeys`. */
 export interface ListedKey {
@@ -29,13 +30,14 @@ const [PROMISED, GONE] = [1, 2];
 const NO_BYTES = new Uint8Array(0);
 
 /**
- * Lists what this replica has accepted for the keys at the start of a range. Deleted keys are listed too: a delete that
- * only a minority has accepted may never be chosen.
+ * Lists what this replica has accepted for the keys at the start of a range. A delete that only a minority has accepted
+ * may never be chosen. So deleted keys are listed too, except long runs of those that are settled.
  */
 export function readLinearizableRange(
   transaction: OrderedTransaction,
   question: LinearizableRange,
   store: Pick<LinearizableStore, "read">,
+  order: KeyOrder,
 ): ListedKeys | Refused {
   const { epoch, rowKey, n, limit, withStates } = question;
   // All keys of a group have the same primaries, so this replica may tell of all or of none.
@@ -48,7 +50,8 @@ export function readLinearizableRange(
   let last: Uint8Array | undefined;
   let bound: Uint8Array | undefined;
   let following: Uint8Array | undefined;
-  for (const { key, value } of storedIn(transaction, question, "linearizableKeys")) {
+  const skipping = { order, kept: () => live };
+  for (const { key, value } of storedIn(transaction, question, "linearizableKeys", skipping)) {
     if (live >= limit || lookedAt >= LOOKED_AT_MAX || bytes >= PAGE_BYTES_MAX) {
       bound = new Uint8Array(last!);
       following = new Uint8Array(key.subarray(keyAt));
@@ -58,16 +61,13 @@ export function readLinearizableRange(
     lookedAt++;
     const held = decodeLinearizableRow(key, value);
     if (held === undefined) return refused("storage", "a stored key is damaged");
-    if (held.accepted === undefined) continue;
-    const { ballot, state } = held.accepted;
-    const summary = summaryOf(state);
-    const isGone = summary?.isDeleted === true && !summary.isUnfinished;
-    const hasPromised = LINEARIZABLE_RULES.epochOf(held.promised) >= epoch;
-    const flags = (hasPromised ? PROMISED : 0) | (isGone ? GONE : 0);
+    const listed = listedOf(held, epoch);
+    if (listed === undefined) continue;
+    const { mark, state, isDeleted, isGone } = listed;
     // Two blocks for each key, as in the index of ordinary rows, so that one cache can cut both.
-    index.block(last).block(writeBallot(new ByteWriter(), ballot).uint8(flags).finish());
+    index.block(last).block(mark);
     states?.block(isGone || state.length > PAGE_BYTES_MAX ? NO_BYTES : state);
-    if (!summary?.isDeleted) live++;
+    if (!isDeleted) live++;
     bytes += key.length + (isGone ? 0 : state.length);
   }
   const listed = { index: index.finish(), states: states?.finish() ?? NO_BYTES };
@@ -76,23 +76,40 @@ export function readLinearizableRange(
   return { type: "listedKeys", epoch, bound, lookedAt, lasting, ...listed };
 }
 
+/** What a replica tells of a key. The mark has the ballot and the flags. Undefined if it has accepted nothing. */
+export function listedOf(
+  { accepted, promised }: LinearizableRow,
+  epoch: number,
+): { mark: Uint8Array; state: Uint8Array; isDeleted: boolean; isGone: boolean } | undefined {
+  if (accepted === undefined) return undefined;
+  const { ballot, state } = accepted;
+  const summary = summaryOf(state);
+  const isDeleted = summary?.isDeleted === true;
+  const isGone = isDeleted && !summary.isUnfinished;
+  const hasPromised = LINEARIZABLE_RULES.epochOf(promised) >= epoch;
+  const flags = (hasPromised ? PROMISED : 0) | (isGone ? GONE : 0);
+  return {
+    mark: writeBallot(new ByteWriter(), ballot).uint8(flags).finish(),
+    state,
+    isDeleted,
+    isGone,
+  };
+}
+
 /** Keys and states are views of the bytes. */
 export function decodeListedKeys(index: Uint8Array, states: Uint8Array): ListedKey[] {
   const [keys, stored] = [new ByteReader(index), new ByteReader(states)];
   const listed: ListedKey[] = [];
   while (keys.remaining > 0) {
-    const key = keys.block();
-    keys.varint(); // Skips the length of the block that holds the ballot and the flags.
-    const ballot = readBallot(keys);
-    const flags = keys.uint8();
-    const state = stored.remaining > 0 ? stored.block() : NO_BYTES;
-    listed.push({
-      key,
-      ballot,
-      hasPromised: !!(flags & PROMISED),
-      isGone: !!(flags & GONE),
-      state,
-    });
+    const [key, mark] = [keys.block(), keys.block()];
+    listed.push(decodeListedKey(key, mark, stored.remaining > 0 ? stored.block() : NO_BYTES));
   }
   return listed;
+}
+
+export function decodeListedKey(key: Uint8Array, mark: Uint8Array, state: Uint8Array): ListedKey {
+  const reader = new ByteReader(mark);
+  const ballot = readBallot(reader);
+  const flags = reader.uint8();
+  return { key, ballot, hasPromised: !!(flags & PROMISED), isGone: !!(flags & GONE), state };
 }

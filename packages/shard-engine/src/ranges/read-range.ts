@@ -9,6 +9,7 @@ import {
   type RangeQuestion,
   rangeAfter,
   rowInGroup,
+  successor,
 } from "@coterie/versions";
 import { isRefused, type Refused } from "../commands/refusal.ts";
 import type { QuestionOf, ShardRangeRows } from "../commands/shard-questions.ts";
@@ -28,6 +29,16 @@ const READ_ROWS = { first: 4, max: 64 };
 /** How long a cache may use an answer. */
 const LASTING_MS = 60_000;
 
+/** Finds the next key of a group that is not deleted. See `ShardIndexes.firstKeyIn`. */
+export interface KeyOrder {
+  firstKeyIn(
+    transaction: OrderedTransaction,
+    space: "rows" | "linearizableKeys",
+    rowKey: RowKey,
+    range: KeyRange,
+  ): Uint8Array | undefined;
+}
+
 /** Answers one step of a range read, from the rows of a primary or the hints of a fallback. */
 export function readRange(
   transaction: OrderedTransaction,
@@ -35,12 +46,13 @@ export function readRange(
   meta: ShardMeta,
   eraStore: EraStore,
   rows: Pick<CommittedRows, "noteDamaged">,
+  order: KeyOrder,
 ): ShardRangeRows | Refused {
   const { asFallback } = question;
   const place = asFallback ? ringOfEpoch(meta, question.epoch) : partitionIfPrimary(meta, question);
   if (isRefused(place)) return place;
   const partition = partitionOfRow(question.rowKey, meta.partitions);
-  const { damaged, ...found } = liveRows(transaction, question);
+  const { damaged, ...found } = liveRows(transaction, question, order);
   if (!asFallback) for (const rowKey of damaged) rows.noteDamaged(rowKey, partition);
   const recovering = damaged.length > 0 || (!asFallback && meta.isCommittedAsRecovering(partition));
   return { type: "range", ...found, recovering, era: eraStore.committed(partition) };
@@ -49,6 +61,7 @@ export function readRange(
 function liveRows(
   transaction: OrderedTransaction,
   question: RangeQuestion,
+  order: KeyOrder,
 ): Pick<ShardRangeRows, "index" | "versions" | "bound" | "lookedAt" | "lasting"> & {
   readonly damaged: readonly RowKey[];
 } {
@@ -65,7 +78,10 @@ function liveRows(
   let following: Uint8Array | undefined;
   const untilMs = nowMs + LASTING_MS;
   let isLasting = true;
-  for (const { key, value } of storedIn(transaction, question, asFallback ? "hints" : "rows")) {
+  const stored = asFallback
+    ? storedIn(transaction, question, "hints")
+    : storedIn(transaction, question, "rows", { order, kept: () => found });
+  for (const { key, value } of stored) {
     if (found >= limit || lookedAt >= LOOKED_AT_MAX || bytes >= PAGE_BYTES_MAX) {
       bound = new Uint8Array(last!.subarray(keyAt));
       following = new Uint8Array(key.subarray(keyAt));
@@ -90,27 +106,39 @@ function liveRows(
 
 const NO_BYTES = new Uint8Array(0);
 
-/** Yields the entries of the range. If all are live, it reads only one beyond the limit, to see if more follow. */
+/**
+ * Yields the entries of the range. If all are live, it reads only one beyond the limit, to see if more follow. `kept`
+ * says how many rows the caller has found live. If a read has added none, the next one begins behind the deleted keys.
+ */
 export function* storedIn(
   transaction: OrderedTransaction,
   question: KeyRange & Pick<RangeQuestion, "rowKey" | "limit">,
   space: Space,
+  skipping?: { readonly order: KeyOrder; readonly kept: () => number },
 ): Generator<Entry> {
-  const { rowKey, from, to, reverse, limit } = question;
-  const end = to.length > 0 ? rowInGroup(rowKey, to) : prefixEnd(rowInGroup(rowKey, NO_BYTES));
-  let rest: KeyRange = { from: rowInGroup(rowKey, from), to: end, reverse };
+  const { rowKey, reverse, limit } = question;
+  const keyAt = rowKey.length - FIRST_KEY.length;
+  let rest: KeyRange = question;
   let expected = limit + 1;
   let fitting = READ_ROWS.first;
-  while (compareBytes(rest.from, rest.to) < 0) {
+  for (;;) {
+    const from = rowInGroup(rowKey, rest.from);
+    const end = rowInGroup(rowKey, rest.to);
+    const to = rest.to.length > 0 ? end : prefixEnd(end);
+    if (compareBytes(from, to) >= 0) return;
     const count = Math.min(fitting, READ_ROWS.max, expected > 0 ? expected : READ_ROWS.max);
-    const entries = reverse
-      ? transaction.rangeDescending(space, rest.from, rest.to, count)
-      : transaction.range(space, rest.from, rest.to, count);
+    const entries = transaction[reverse ? "rangeDescending" : "range"](space, from, to, count);
+    const keptBefore = skipping?.kept();
     yield* entries;
     if (entries.length < count) return;
-    rest = rangeAfter(rest, entries.at(-1)!.key);
+    rest = rangeAfter(rest, entries.at(-1)!.key.subarray(keyAt));
     expected -= count;
     const bytes = entries.reduce((sum, { value }) => sum + value.length, 1);
     fitting = Math.ceil((count * PAGE_BYTES_MAX) / bytes);
+    if (skipping === undefined || skipping.kept() !== keptBefore) continue;
+    const next = skipping.order.firstKeyIn(transaction, space as "rows", rowKey, rest);
+    if (next?.length === 0) return;
+    if (next !== undefined)
+      rest = reverse ? { ...rest, to: successor(next) } : { ...rest, from: next };
   }
 }

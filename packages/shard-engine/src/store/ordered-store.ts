@@ -99,6 +99,8 @@ export interface OrderedStore {
   stats?(): StoreStats | undefined;
   /** See `StoreStats.whyFull`. */
   readonly whyFull?: string | undefined;
+  /** Whether reads wait for the disk at present, because the data is not in the system's cache. */
+  readonly isSlow?: boolean;
   /**
    * Waits until everything committed so far is on the disk. It matters if commits do not wait for it. Throws
    * `StorageError`.

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { bytesEqual, TRAFFIC, toHex } from "@coterie/core";
+import { bytesEqual, RELEASE_OF_LEVEL, TRAFFIC, toHex } from "@coterie/core";
 import { type Session, SessionServer } from "@coterie/peer-session";
 import { LATE_MS } from "@coterie/shard-engine";
 import {
@@ -162,6 +162,7 @@ function greet(
     nodeId: cluster.self,
     relays: true,
     knowsChoice: true,
+    knownLevel: RELEASE_OF_LEVEL.length,
     knowsWindow: true,
     credits: TRAFFIC.gate.firstCredits,
     process: { startId, monotonicMs: clock.monotonicMs() },

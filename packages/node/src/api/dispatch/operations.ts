@@ -25,6 +25,7 @@ import type { ClientService } from "../../requests/client-service.ts";
 import { isWritten } from "../../requests/commit.ts";
 import { countApart } from "../../requests/data-types/tallies.ts";
 import type { Answerable } from "../../requests/key-request.ts";
+import type { KeyFilter } from "../../requests/list-keys.ts";
 import type { OperatorService } from "../operators/operator-service.ts";
 
 export interface ServingNode {
@@ -134,20 +135,15 @@ const OPERATIONS: OperationTable = {
   listKeys: {
     need: ({ bucket }) => needOfKeys("read", bucket),
     audited: false,
-    serve: ({ clients, access }, request, { traceparent, caller, origin }) => {
-      const { bucket } = request;
-      return clients.listKeys(
-        request,
-        traceparent,
-        origin,
-        (key, group) =>
-          !isLeaseBucket(bucket) ||
-          access.mayRead(
-            caller,
-            bucket,
-            group && isConsumersGroup(bucket, group) ? undefined : [{ key, group }],
-          ),
-      );
+    serve: ({ clients, access }, request, { traceparent, caller, origin }) =>
+      clients.listKeys(request, traceparent, origin, shownTo(caller, access, request.bucket)),
+  },
+  list: {
+    need: ({ bucket }) => needOfKeys("read", bucket),
+    audited: false,
+    serve: ({ clients, access }, request, { leftMs, traceparent, caller, origin }) => {
+      if (leftMs !== undefined) request.timeoutMs = Math.min(request.timeoutMs || leftMs, leftMs);
+      return clients.list(request, traceparent, origin, shownTo(caller, access, request.bucket));
     },
   },
   queryIndex: {
@@ -343,6 +339,17 @@ const OPERATIONS: OperationTable = {
       ),
   },
 };
+
+/** The locks and elections that a caller may know of. Undefined: all keys of the bucket. */
+function shownTo(caller: Caller, access: Access, bucket: string): KeyFilter | undefined {
+  if (!isLeaseBucket(bucket) || !access.isEnforced) return undefined;
+  return (key, group) =>
+    access.mayRead(
+      caller,
+      bucket,
+      group && isConsumersGroup(bucket, group) ? undefined : [{ key, group }],
+    );
+}
 
 /** Only its administrator chooses the settings of a bucket that holds the locks of all. */
 function needToCreate(bucket: Bucket | undefined): Need {

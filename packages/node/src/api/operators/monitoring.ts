@@ -188,6 +188,7 @@ export class Monitoring {
     const sum = (figure: (shard: ShardStats) => number | undefined): number =>
       shards.reduce((total, shard) => total + (figure(shard) ?? 0), 0);
     const indexes = shards.flatMap((shard) => shard.indexes ?? []);
+    const ofFields = indexes.filter(({ fields }) => fields.length > 0);
     return {
       ...storedIn(shards),
       fileBytes: sum(({ storage }) => storage?.fileBytes),
@@ -200,8 +201,8 @@ export class Monitoring {
       hintBytes: sum(({ hintBytes }) => hintBytes),
       journalBytes: sum(({ journals }) => journals?.bytes),
       journalAgeMs: Math.max(...shards.map(({ journals }) => journals?.ageMs ?? 0)),
-      indexEntries: indexes.reduce((total, { entries }) => total + entries, 0),
-      indexBytes: indexes.reduce((total, { bytes }) => total + bytes, 0),
+      indexEntries: ofFields.reduce((total, { entries }) => total + entries, 0),
+      indexBytes: ofFields.reduce((total, { bytes }) => total + bytes, 0),
       indexBuiltShare: indexes.reduce((least, { builtShare }) => Math.min(least, builtShare), 1),
       recoveringPartitions: recoveringCount(this.#parts, shards),
       suspectRows: sum(({ suspectRows }) => suspectRows),

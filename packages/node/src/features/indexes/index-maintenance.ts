@@ -1,7 +1,6 @@
-import { type IndexDefinition, identityOf } from "@coterie/shard-engine";
+import { type IndexDefinition, identityOf, isKeyOrder, KEY_ORDERS } from "@coterie/shard-engine";
 import { indexesOf } from "../../cluster/buckets/index-definitions.ts";
-import type { Core, CoreWith } from "../../cluster/core/core.ts";
-import type { Feature } from "../../cluster/core/feature.ts";
+import type { CoreWith } from "../../cluster/core/core.ts";
 import { PassLoop } from "../../local/background/pass-loop.ts";
 import { storedIndexOf } from "../../requests/queries/queried-bucket.ts";
 
@@ -19,15 +18,16 @@ const REST_FACTOR = 3;
 
 /**
  * Tells the shards which indexes the buckets have, and lets them build the new ones and delete the entries of dropped
- * ones. The shards store how far they have come, so nothing here needs to survive a restart. The loop rests while there
- * is neither an index nor anything left of one.
+ * ones. The shards store how far they have come, so nothing here needs to survive a restart. The loop rests while the
+ * shards have the order of their keys, and nothing of any other index.
  */
-class IndexMaintenance {
+export class IndexMaintenance {
   readonly #parts: Parts;
   readonly #loop: PassLoop;
   /** Before the start, the buckets may not be loaded. Their indexes would seem to be dropped. */
   #isStarted = false;
   #hasAskedForCounts = false;
+  #isWoken = false;
   #stepSize = STEP_SIZE.first;
   #pauseMs = IDLE_PAUSE_MS;
 
@@ -54,10 +54,22 @@ class IndexMaintenance {
     if (this.#isNeeded) this.#loop.passNow();
   }
 
+  /** A shard has found an index unbuilt. It may have begun it anew, because it was damaged. */
+  wake(): void {
+    this.#isWoken = true;
+    this.#loop.start();
+  }
+
   get #isNeeded(): boolean {
     const { cluster, store } = this.#parts;
     if (!this.#isStarted || !cluster.hasRing) return false;
-    return store.lastStats?.some(({ indexes }) => indexes) || this.#indexes().length > 0;
+    const isAtRest = store.lastStats?.every(
+      ({ indexes = [], droppedIndexes }) =>
+        !droppedIndexes &&
+        indexes.length === KEY_ORDERS.length &&
+        indexes.every((index) => isKeyOrder(index) && index.builtShare === 1),
+    );
+    return !isAtRest || this.#isWoken || this.#indexes().length > 0;
   }
 
   #indexes(): IndexDefinition[] {
@@ -72,10 +84,14 @@ class IndexMaintenance {
     const { clock, store, isQuiet } = this.#parts;
     this.#pauseMs = IDLE_PAUSE_MS;
     if (store.lastStats === undefined) await store.stats();
-    await this.#tellShards(this.#indexes());
+    this.#isWoken = false;
+    const indexes = this.#indexes();
+    await this.#tellShards([...KEY_ORDERS, ...indexes]);
     // After a crash, a shard counts its rows only when it is asked. Until then it cannot tell that a bucket is new.
-    if (!this.#hasAskedForCounts) await store.askEachShard("bucketCounts", () => undefined);
-    this.#hasAskedForCounts = true;
+    if (!this.#hasAskedForCounts && indexes.length > 0) {
+      await store.askEachShard("bucketCounts", () => undefined);
+      this.#hasAskedForCounts = true;
+    }
     const shards = await store.stats();
     // On a full disk, only deleting works, and it makes room for building.
     const mustRemove = shards.some(({ droppedIndexes }) => droppedIndexes);
@@ -105,11 +121,4 @@ class IndexMaintenance {
     );
     if (!isKnown) await store.changeIndexes({ type: "setIndexes", indexes });
   }
-}
-
-/** Keeps the indexes of this node's shards as the definitions of the buckets say. */
-export function indexMaintenanceFeature(core: Core): Feature {
-  const maintenance = new IndexMaintenance(core);
-  const follow = (): void => maintenance.followDefinitions();
-  return { work: [maintenance], onRing: follow, onBucketsChanged: follow };
 }

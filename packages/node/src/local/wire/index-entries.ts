@@ -1,9 +1,17 @@
-import { ByteReader, bytesEqual, compareBytes } from "@coterie/core";
+import { ByteReader, compareBytes, type NodeId } from "@coterie/core";
+
+/** An entry at one replica, with what that has of its row. See `FoundEntries` for the mark and the body. */
+export interface HeldEntry {
+  readonly position: Uint8Array;
+  readonly mark: Uint8Array;
+  readonly body: Uint8Array;
+  readonly node: NodeId;
+}
 
 /** What some shards or owners have in a range of an index. */
 export interface Entries {
   /** In the order of the query. */
-  readonly positions: readonly Uint8Array[];
+  readonly entries: readonly HeldEntry[];
   /** They are complete up to this position, which is included. Undefined: to the end of the range. */
   readonly bound: Uint8Array | undefined;
 }
@@ -13,23 +21,33 @@ export function orderOf(reverse: boolean): (a: Uint8Array, b: Uint8Array) => num
   return reverse ? (a, b) => compareBytes(b, a) : compareBytes;
 }
 
-export function positionsIn(blocks: Uint8Array): Uint8Array[] {
-  const positions: Uint8Array[] = [];
-  for (const reader = new ByteReader(blocks); reader.remaining > 0;) positions.push(reader.block());
-  return positions;
+const NOTHING = new Uint8Array(0);
+
+export function entriesIn(
+  answer: { readonly positions: Uint8Array; readonly rows: Uint8Array },
+  node: NodeId,
+): HeldEntry[] {
+  const entries: HeldEntry[] = [];
+  const rows = new ByteReader(answer.rows);
+  for (const positions = new ByteReader(answer.positions); positions.remaining > 0;) {
+    const mark = rows.remaining > 0 ? rows.block() : NOTHING;
+    const body = rows.remaining > 0 ? rows.block() : NOTHING;
+    entries.push({ position: positions.block(), mark, body, node });
+  }
+  return entries;
 }
 
-/** Each position that any answer has, up to the nearest bound. Beyond that, not all have spoken. */
+/** The entries of all answers, up to the nearest bound. Beyond that, not all have spoken. */
 export function uniteEntries(answers: readonly Entries[], reverse: boolean): Entries {
   if (answers.length === 1) return answers[0]!;
   const order = orderOf(reverse);
   const [bound] = answers.flatMap((answer) => (answer.bound ? [answer.bound] : [])).sort(order);
-  const positions = answers
-    .flatMap((answer) => answer.positions)
-    .filter((position) => bound === undefined || order(position, bound) <= 0)
-    .sort(order)
-    .filter((position, i, all) => i === 0 || !bytesEqual(position, all[i - 1]!));
-  return { positions, bound };
+  const entries = answers
+    .flatMap((each) => each.entries)
+    .sort((a, b) => order(a.position, b.position));
+  if (bound !== undefined)
+    entries.length = entries.findLastIndex(({ position }) => order(position, bound) <= 0) + 1;
+  return { entries, bound };
 }
 
 /** How many entries to ask of a part that has this share of them, so that it rarely ends a page of `wanted` early. */

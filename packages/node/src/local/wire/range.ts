@@ -1,12 +1,16 @@
 import { compareBytes } from "@coterie/core";
 import { type KeyRange, rangeAfter, rangeWithPrefix } from "@coterie/shard-engine";
-import type { GetRangeRequest } from "@coterie/wire";
+import type { GetRangeRequest, KeyCount, RangeEntry } from "@coterie/wire";
 
 export const PAGE_ENTRIES = { usual: 100, max: 1_000 };
 const BOUNDS = ["from", "to", "prefix", "after"] as const;
+type Bounds = Pick<GetRangeRequest, (typeof BOUNDS)[number] | "reverse">;
 
 /** Says what is wrong with the limit or the bounds of a range. Undefined if nothing is. */
-export function whyInvalidRange(request: GetRangeRequest, keyBytesMax: number): string | undefined {
+export function whyInvalidRange(
+  request: Bounds & Pick<GetRangeRequest, "limit">,
+  keyBytesMax: number,
+): string | undefined {
   const { from, to, limit = PAGE_ENTRIES.usual } = request;
   const why = whyInvalidLimit(limit);
   if (why !== undefined) return why;
@@ -24,7 +28,21 @@ export function whyInvalidLimit(limit: number): string | undefined {
 }
 
 /** The keys that are within all bounds of a request. */
-export function rangeOf({ from, to, reverse, prefix, after }: GetRangeRequest): KeyRange {
+export function rangeOf({ from, to, reverse, prefix, after }: Bounds): KeyRange {
   const range = rangeWithPrefix({ from, to, reverse }, prefix);
   return after.length === 0 ? range : rangeAfter(range, after);
+}
+
+/** The answer to `count_only`. A key that is too large stays, because only its reader learns its size. */
+export function counted(entries: readonly RangeEntry[]): {
+  entries: RangeEntry[];
+  count: KeyCount;
+} {
+  const count: KeyCount = { $typeName: "coterie.v1.KeyCount", keys: 0, bytes: 0 };
+  for (const { key, siblings, tooLarge } of entries) {
+    if (tooLarge) continue;
+    count.keys++;
+    count.bytes += siblings.reduce((sum, { value }) => sum + value.length, key.length);
+  }
+  return { entries: entries.filter(({ tooLarge }) => tooLarge), count };
 }

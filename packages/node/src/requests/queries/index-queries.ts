@@ -1,47 +1,25 @@
-import { encodeUtf8, type NodeId, sleep } from "@coterie/core";
-import { requiredCount } from "@coterie/quorum";
-import { PAGE_BYTES_MAX, type TermRange, VIEW } from "@coterie/shard-engine";
+import { encodeUtf8, sleep } from "@coterie/core";
+import { JsonFields, PAGE_BYTES_MAX, VIEW } from "@coterie/shard-engine";
 import {
-  create,
+  Encoding,
   Error_Code,
   type QueryIndexRequest,
   type QueryIndexResponse,
-  type Receipt,
-  ReceiptSchema,
-  Regions,
 } from "@coterie/wire";
 import { hasFields, indexesOf, type NamedIndex } from "../../cluster/buckets/index-definitions.ts";
-import type { Core } from "../../cluster/core/core.ts";
 import type { Origin } from "../../cluster/overload/fair-queue.ts";
 import { KEY_SLOTS, keySlotOf } from "../../cluster/overload/key-slot.ts";
 import { withinTime } from "../../local/background/within-time.ts";
 import { droppedBucket, whyInvalidBucketName } from "../../local/wire/bucket.ts";
 import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";
 import { PAGE_ENTRIES, whyInvalidLimit } from "../../local/wire/range.ts";
-import { consistencyOf, whyInvalidQuorum } from "../../local/wire/request-checks.ts";
-import { whyNoSuchRead } from "../conditions.ts";
-import type { RequestPath, RequestPathParts } from "../serve.ts";
+import { whyInvalidQuorum } from "../../local/wire/request-checks.ts";
+import type { RequestPath } from "../serve.ts";
 import { bindToGeneration } from "../target-resolver.ts";
-import {
-  type IndexRead,
-  IndexStep,
-  type IndexStepParts,
-  type SteppedEntries,
-} from "./index-step.ts";
-import {
-  bucketNamed,
-  isOrdinary,
-  type QueriedBucket,
-  ringOfReads,
-  storedIndexOf,
-} from "./queried-bucket.ts";
+import { bytesOf, matchOf, PageReader, type PageReaderParts } from "./page-reader.ts";
+import { bucketNamed, isOrdinary, type QueriedBucket } from "./queried-bucket.ts";
 import { startOfPage } from "./query-cursor.ts";
 import { QueryPage } from "./query-page.ts";
-import { type KeyCheck, readKey } from "./read-key.ts";
-
-export type IndexQueriesParts = RequestPathParts &
-  IndexStepParts &
-  Pick<Core, "installedRing" | "store">;
 
 interface Target {
   readonly bucket: QueriedBucket;
@@ -51,23 +29,21 @@ interface Target {
 const NOTHING = new Uint8Array(0);
 /** A new index of a small bucket is built in a moment. So a query waits this long, and looks again after each pause. */
 const BUILD = { waitMs: 500, pauseMs: 50 };
-/** Clocks differ a little. So a linearizable key is read for this long after its expiry, which deletes it. */
-const FRESHLY_EXPIRED_MS = 1_000;
 
 /** Answers queries of indexes, at any node. docs/internals/indexes.md explains the rules. */
 export class IndexQueries {
-  readonly #parts: IndexQueriesParts;
+  readonly #parts: PageReaderParts;
   readonly #path: RequestPath;
   /** What the last pages of an index have cost, by the `keySlotOf` its name. */
   readonly #keys = new Uint16Array(KEY_SLOTS);
   readonly #keyBytes = new Uint32Array(KEY_SLOTS);
 
-  constructor(parts: IndexQueriesParts, path: RequestPath) {
+  constructor(parts: PageReaderParts, path: RequestPath) {
     this.#parts = parts;
     this.#path = path;
   }
 
-  /** A query passes the gate once, with the cost of all its gets. */
+  /** A query passes the gate once, with the cost of all its keys. */
   async query(
     request: QueryIndexRequest,
     origin: Origin | undefined,
@@ -151,58 +127,42 @@ export class IndexQueries {
   }
 
   async #page(
-    asked: QueryIndexRequest,
+    request: QueryIndexRequest,
     { bucket, index }: Target,
     keySlot: number,
     deadlineMs: number,
   ): Promise<QueryIndexResponse | Failure> {
-    const { self, clock, clockCheck, cluster } = this.#parts;
-    const request = { ...asked, generation: bucket.generation ?? 0 };
-    const { reverse, limit = PAGE_ENTRIES.usual } = request;
-    const r = requiredOf(request, bucket);
-    if (typeof r === "string") return failure(Error_Code.INVALID, r);
-    const start = startOfPage(request, index, cluster.clusterId);
+    const { reverse, keysOnly, limit = PAGE_ENTRIES.usual } = request;
+    const reader = PageReader.open(this.#parts, this.#path, { request, bucket, index, deadlineMs });
+    if (isFailure(reader)) return reader;
+    const start = startOfPage(
+      { ...request, generation: bucket.generation ?? 0 },
+      index,
+      this.#parts.cluster.clusterId,
+    );
     if (typeof start === "string") return failure(Error_Code.INVALID, start);
-    const { terms, cursor } = start;
-    const read = {
-      name: index.name,
-      index: storedIndexOf(bucket, index),
-      n: bucket.n,
-      r,
-      reverse,
-      view: terms.view & VIEW.texts,
-      expiredByMs: isOrdinary(bucket)
-        ? clockCheck.earliestMs
-        : Math.max(0, clockCheck.clusterMs - FRESHLY_EXPIRED_MS),
-      deadlineMs,
-    };
-
-    const heard = new Set<NodeId>();
-    const receipts: Receipt[] = [];
-    const check: KeyCheck = {
-      request,
-      fields: index.fields,
-      terms,
-      get: async (get) => {
-        const answer = await this.#path.serve("get", get, { isOwn: true }, deadlineMs);
-        if (!isFailure(answer)) receipts.push(answer.receipt!);
-        return answer;
-      },
-    };
-    const halfTimeMs = (clock.monotonicMs() + deadlineMs) / 2;
-    const eachRegion = request.regions === Regions.EACH;
+    const { terms: range, cursor } = start;
     const filling = new QueryPage({
-      range: terms,
+      range,
       reverse,
       limit,
       cursor,
       keyBytes: this.#keyBytes[keySlot]!,
-      isLate: () => clock.monotonicMs() >= halfTimeMs,
-      readKey: (rowKey) => readKey(check, rowKey),
-      readEntries: async (range, wanted) => {
-        const entries = await this.#step(read, bucket, eachRegion, range, wanted);
-        if (!isFailure(entries)) for (const node of entries.heard) heard.add(node);
-        return entries;
+      isLate: () => reader.isLate,
+      readRows: (part, wanted) =>
+        reader.step(part, wanted, { rows: "whole", view: range.view & VIEW.texts }),
+      readKey: async (row) => {
+        const read = await reader.read(row);
+        if (isFailure(read)) return read;
+        const terms = read.siblings.flatMap(({ value, encoding }) => {
+          const json = encoding === Encoding.JSON ? new JsonFields(value) : undefined;
+          return json?.firstTermIn(index.fields, range, reverse, range.view) ?? [];
+        });
+        return {
+          match: matchOf(row, read, keysOnly || terms.length === 0),
+          terms,
+          bytes: bytesOf(row, read),
+        };
       },
     });
     const page = await filling.fill();
@@ -211,57 +171,14 @@ export class IndexQueries {
     // One cheap page does not hide the costly ones of its index.
     this.#keys[keySlot] = Math.max(keys, this.#keys[keySlot]! / 2);
     if (keys > 0) this.#keyBytes[keySlot] = bytes / keys;
-    const ring = ringOfReads(this.#parts, bucket, eachRegion);
-    const required = r ?? Math.floor(bucket.n / 2) + 1;
-    const w = isOrdinary(bucket) ? (bucket.wLowest ?? bucket.w) : required;
-    const receipt = create(ReceiptSchema, {
-      epoch: ring.record.epoch,
-      acknowledged: [...heard],
-      primaries: heard.size,
-      required,
-      intersects: required + w > bucket.n && receipts.every(({ intersects }) => intersects),
-      coordinator: self,
-      ...(isOrdinary(bucket) &&
-        ring.regions[0] !== "" && { regions: { names: [...ring.readRegions] } }),
-    });
+    const next = page.next === undefined ? NOTHING : start.encode(page.next);
     return {
       $typeName: "coterie.v1.QueryIndexResponse",
-      matches: page.matches,
-      next: page.next === undefined ? NOTHING : start.encode(page.next),
-      receipt,
+      next,
       lookedAt: keys,
-      linearizable: !isOrdinary(bucket),
+      ...reader.answer(page.matches),
     };
   }
-
-  /** A step that fails while a new ring comes begins again under that one. */
-  async #step(
-    read: IndexRead,
-    bucket: QueriedBucket,
-    eachRegion: boolean,
-    range: TermRange,
-    wanted: number,
-  ): Promise<SteppedEntries | Failure> {
-    const { clock, timers, cluster, installedRing } = this.#parts;
-    for (;;) {
-      const ring = ringOfReads(this.#parts, bucket, eachRegion);
-      const entries = await new IndexStep(this.#parts, read, ring).run(range, wanted);
-      const leftMs = read.deadlineMs - clock.monotonicMs();
-      if (!isFailure(entries) || leftMs < 1) return entries;
-      await withinTime(timers, leftMs / 2, [installedRing.untilInstalled()]);
-      if (cluster.ring.record.epoch === ring.record.epoch) return entries;
-    }
-  }
-}
-
-/** The R of a query, or the sentence that refuses it. Undefined: a majority. */
-function requiredOf(
-  request: QueryIndexRequest,
-  bucket: QueriedBucket,
-): number | string | undefined {
-  if (!isOrdinary(bucket)) return whyNoSuchRead(request, { mode: "linearizable" });
-  const required = requiredCount("r", consistencyOf(request.r, request), bucket);
-  return required.type === "count" ? required.count : required.detail;
 }
 
 /** `other` has the wanted name, but not the `expected` fields. */

@@ -1,8 +1,8 @@
-// One step of a query: it asks so many owners for their next entries that each partition has R answers.
-import type { NodeId } from "@coterie/core";
+// One step of a query or a listing: it asks so many owners for their next entries that each partition has R answers.
+import { bytesEqual, type NodeId } from "@coterie/core";
 import type { RingView } from "@coterie/hash-ring";
 import { inAskingOrder } from "@coterie/quorum/internal";
-import type { IndexDefinition, TermRange, View } from "@coterie/shard-engine";
+import { isKeyOrder, type TermRange } from "@coterie/shard-engine";
 import type { ReadIndex, ReadIndexResult } from "@coterie/wire";
 import { Error_Code } from "@coterie/wire";
 import type { CoreWith } from "../../cluster/core/core.ts";
@@ -11,35 +11,35 @@ import { withinTime } from "../../local/background/within-time.ts";
 import { type Failure, failure } from "../../local/wire/failure.ts";
 import {
   type Entries,
-  positionsIn,
+  entriesIn,
+  type HeldEntry,
   uniteEntries,
   withSurplus,
 } from "../../local/wire/index-entries.ts";
 import { type Coverage, coverageOf, type Need } from "./index-coverage.ts";
+import type { IndexRead } from "./index-read.ts";
+import { scanUnordered } from "./scan-unordered.ts";
 
 export type IndexStepParts = CoreWith<"cluster" | "peers" | "ringGossip" | "replicas">;
 
-/** What all steps of a page have in common. */
-export interface IndexRead {
-  readonly name: string;
-  readonly index: IndexDefinition;
-  readonly n: number;
-  /** Undefined: a majority. */
-  readonly r: number | undefined;
-  readonly reverse: boolean;
-  readonly view: View;
-  readonly expiredByMs: number;
-  readonly deadlineMs: number;
-}
-
-export interface SteppedEntries extends Entries {
+export interface SteppedEntries {
+  /** For each position in the order of the read, the entries that the owners have there. */
+  readonly copies: readonly (readonly HeldEntry[])[];
+  /** They are complete up to this position, which is included. Undefined: to the end of the range. */
+  readonly bound: Uint8Array | undefined;
   /** The owners whose answers have counted. */
   readonly heard: readonly NodeId[];
 }
 
 /** An owner's answer, with the partitions for which it does not count. Or a clause that says why there is none. */
 type Reply =
-  (ReadIndexResult & { readonly lacks: ReadonlySet<number>; readonly builtShare: number }) | string;
+  | (ReadIndexResult & {
+      readonly lacks: ReadonlySet<number>;
+      readonly builtShare: number;
+      /** The keys of the partitions that have no order yet. */
+      readonly unordered?: Entries;
+    })
+  | string;
 
 export interface Survey {
   readonly replies: ReadonlyMap<NodeId, Reply>;
@@ -52,6 +52,9 @@ export interface Survey {
 /** An owner is slow after some times its recent latency, because a step reads many entries. */
 const HEDGE = { factor: 3, msMin: 50 };
 const RETRY_AFTER_MS = 200;
+/** How long `hearAll` waits for the last owner, beside the way there. */
+const LAST_MS = 250;
+const NOTHING = new Uint8Array(0);
 
 /** A step lives in one epoch, which each shard checks in its transaction, because former primaries drop their rows. */
 export class IndexStep {
@@ -67,6 +70,11 @@ export class IndexStep {
   /** Owners that had not answered when the time ran out. They may be healthy. */
   readonly #timedOut = new Set<NodeId>();
   readonly #replies = new Map<NodeId, Reply>();
+  /** For each partition, the owner that was asked for the bodies of its rows. */
+  readonly #tellers: (NodeId | undefined)[] = [];
+  /** The owners whose answers are among the last entries. Later answers do not change those. */
+  #heard: readonly NodeId[] = [];
+  readonly #counted = new Map<number, readonly NodeId[]>();
 
   /** `ring` is the view of the regions that count. */
   constructor(parts: IndexStepParts, read: IndexRead, ring: RingView) {
@@ -85,6 +93,7 @@ export class IndexStep {
       if (open.length === 0) return this.#entries();
       const hopeless = open.find((need) => this.#isHopeless(need));
       const leftMs = this.#read.deadlineMs - clock.monotonicMs();
+      if (hopeless !== undefined && (await this.#scanUnordered(range, wanted))) continue;
       if (hopeless !== undefined || leftMs < 1) return this.#failure(hopeless ?? open[0]!);
       for (const node of this.#choose(open))
         this.#awaited.set(node, this.#ask(node, range, wanted, leftMs));
@@ -102,6 +111,73 @@ export class IndexStep {
       const slow = prompt.filter(prompt.some(isLate) || hasReply ? isLate : isSilent);
       for (const node of slow) this.#slow.add(node);
     }
+  }
+
+  /** After `run`: also asks the owners that were not needed, and waits a little for those that are not late. */
+  async hearAll(range: TermRange, wanted: number): Promise<SteppedEntries | Failure> {
+    const { clock, timers, peers, replicas } = this.#parts;
+    const leftMs = this.#read.deadlineMs - clock.monotonicMs();
+    for (const node of this.#coverage.partitionsOf.keys()) {
+      if (
+        leftMs >= 1 &&
+        !this.#awaited.has(node) &&
+        !this.#replies.has(node) &&
+        !replicas.isDown(node)
+      )
+        this.#awaited.set(node, this.#ask(node, range, wanted, leftMs));
+    }
+    const prompt = Array.from(this.#awaited, ([node, asked]) =>
+      peers.lateness.unlessLate(node, asked),
+    );
+    await withinTime(timers, Math.min(LAST_MS + peers.longestRoundTripMs, leftMs / 4), prompt);
+    return this.#entries();
+  }
+
+  /**
+   * The owners whose answers are among the last entries and count for a partition. One that has no entry at a position
+   * up to the bound has no value there.
+   */
+  countedFor(partition: number): readonly NodeId[] {
+    const counted =
+      this.#counted.get(partition) ??
+      this.#ring
+        .readGroups(partition, this.#read.n)
+        .flat()
+        .filter((node) => this.#heard.includes(node) && this.#counts(node, partition));
+    this.#counted.set(partition, counted);
+    return counted;
+  }
+
+  /**
+   * Lets owners that have not ordered their keys count all the same, by reading the rows of the partitions that lack
+   * answers. Returns whether that has brought any.
+   */
+  async #scanUnordered(range: TermRange, wanted: number): Promise<boolean> {
+    if (!isKeyOrder(this.#read.index)) return false;
+    const open = this.#needs.filter((need) => this.#isHopeless(need));
+    const partitions = new Set(open.map(({ partition }) => partition));
+    for (const [node, reply] of this.#replies) {
+      if (typeof reply === "string" || reply.unordered !== undefined) continue;
+      const scanned = new Set(reply.unbuilt);
+      if (scanned.isDisjointFrom(partitions)) continue;
+      const asked = {
+        node,
+        epoch: this.#ring.record.epoch,
+        partitions: reply.unbuilt,
+        range,
+        wanted,
+      };
+      const unordered = await scanUnordered(this.#parts, this.#read, asked);
+      if (unordered === undefined) return false;
+      this.#replies.set(node, {
+        ...reply,
+        unordered,
+        unbuilt: [],
+        lacks: reply.lacks.difference(scanned),
+      });
+      return true;
+    }
+    return false;
   }
 
   /** Asks all owners how far they are, and how much they hold. */
@@ -160,7 +236,7 @@ export class IndexStep {
   }
 
   async #ask(node: NodeId, { from, to }: TermRange, wanted: number, leftMs: number): Promise<void> {
-    const { index, n, reverse, view, expiredByMs } = this.#read;
+    const { index, n, reverse, view, expiredByMs, rows, keys, oneOfEachGroup = false } = this.#read;
     const { record } = this.#ring;
     const partitions = this.#coverage.partitionsOf.get(node)!;
     const request: ReadIndex = {
@@ -180,6 +256,11 @@ export class IndexStep {
       secondFormat: true,
       view,
       expiredByMs,
+      tells: rows && this.#tellsOf(node),
+      withoutValues: rows === "heads",
+      keyFrom: keys?.from ?? NOTHING,
+      keyTo: keys?.to ?? NOTHING,
+      oneOfEachGroup,
     };
     const ask = () => askInEpoch(this.#parts, node, "readIndex", request, Math.ceil(leftMs));
     let asked = await ask();
@@ -194,6 +275,20 @@ export class IndexStep {
     this.#replies.set(node, { lacks, builtShare, ...asked.value });
   }
 
+  /** An owner sends the bodies of each partition for which no other one is expected to. */
+  #tellsOf(node: NodeId): Uint8Array {
+    const tells = new Uint8Array(this.#ring.record.partitions);
+    for (const partition of this.#coverage.partitionsOf.get(node)!) {
+      const teller = this.#tellers[partition];
+      const isExpected =
+        teller !== undefined && this.#awaited.has(teller) && !this.#slow.has(teller);
+      if (isExpected || (teller !== undefined && this.#counts(teller, partition))) continue;
+      this.#tellers[partition] = node;
+      tells[partition] = 1;
+    }
+    return tells;
+  }
+
   #entries(): SteppedEntries | Failure {
     const heard: NodeId[] = [];
     const answers: Entries[] = [];
@@ -201,10 +296,19 @@ export class IndexStep {
       if (typeof reply === "string") continue;
       if (reply.tooManyAlike) return this.#cannotSort();
       if (reply.lacks.size < this.#coverage.partitionsOf.get(node)!.length) heard.push(node);
-      answers.push({ positions: positionsIn(reply.positions), bound: reply.bound });
+      answers.push({ entries: entriesIn(reply, node), bound: reply.bound });
+      if (reply.unordered !== undefined) answers.push(reply.unordered);
     }
-    const { positions, bound } = uniteEntries(answers, this.#read.reverse);
-    return { positions, bound, heard };
+    this.#heard = heard;
+    this.#counted.clear();
+    const { entries, bound } = uniteEntries(answers, this.#read.reverse);
+    const copies: HeldEntry[][] = [];
+    for (const entry of entries) {
+      const last = copies.at(-1);
+      if (last !== undefined && bytesEqual(last[0]!.position, entry.position)) last.push(entry);
+      else copies.push([entry]);
+    }
+    return { copies, bound, heard };
   }
 
   #cannotSort(): Failure {
@@ -217,7 +321,8 @@ export class IndexStep {
   #failure(need: Need): Failure {
     const { name, index } = this.#read;
     const { partition, primaries, required } = need;
-    const subject = `index "${name}" of bucket "${index.bucket}"`;
+    const isListing = isKeyOrder(index);
+    const subject = `${isListing ? "" : `index "${name}" of `}bucket "${index.bucket}"`;
     const received = this.#answersFor(need);
     const shares: number[] = [];
     const causes: string[] = [];
@@ -230,7 +335,7 @@ export class IndexStep {
       const isBuilding = typeof reply === "object" && reply.unbuilt.includes(partition);
       if (isBuilding) shares.push(reply.builtShare);
       const lack = isBuilding
-        ? "it builds the index"
+        ? `it ${isListing ? "orders its keys" : "builds the index"}`
         : "it is recovering, its data may be incomplete";
       causes.push(`${node}: ${typeof reply === "object" ? lack : reply}`);
     }
@@ -238,7 +343,10 @@ export class IndexStep {
     if (shares.length > 0 && possible + shares.length >= required) {
       // That of the last replica which the query needs.
       const builtShare = shares.sort((a, b) => b - a)[Math.max(1, required - possible) - 1]!;
-      const sentence = `${subject} is not built yet: about ${Math.floor(100 * builtShare)} % is done. Try again later. "coterie bucket show ${index.bucket}" shows the progress`;
+      const done = `about ${Math.floor(100 * builtShare)} % is done. Try again later`;
+      const sentence = isListing
+        ? `the nodes are still ordering the keys of ${subject}, which needs release 0.10.0 on them: ${done}`
+        : `${subject} is not built yet: ${done}. "coterie bucket show ${index.bucket}" shows the progress`;
       return {
         ...failure(Error_Code.UNAVAILABLE, sentence, { retryAfterMs: RETRY_AFTER_MS }),
         builtShare,
@@ -246,7 +354,7 @@ export class IndexStep {
     }
     if (primaries.length < required) causes.push(`the ring has only ${primaries.length} owners`);
     const advice = this.#read.r === undefined || required === 1 ? "" : ", or ask for fewer answers";
-    const needs = `a query of ${subject} needs ${required} ${required === 1 ? "answer" : "answers"} for each partition`;
+    const needs = `a ${isListing ? "listing" : "query"} of ${subject} needs ${required} ${required === 1 ? "answer" : "answers"} for each partition`;
     const late = unheard.map((node) => `${node}: no answer in time`);
     const sentence =
       possible < required

@@ -24,7 +24,10 @@ export function isOrdinary(bucket: QueriedBucket): bucket is Bucket {
 }
 
 /** The index as shards know it. */
-export function storedIndexOf(bucket: QueriedBucket, { fields }: NamedIndex): IndexDefinition {
+export function storedIndexOf(
+  bucket: QueriedBucket,
+  { fields }: Pick<NamedIndex, "fields">,
+): IndexDefinition {
   const { name, generation = 0 } = bucket;
   return { bucket: name, generation, linearizable: !isOrdinary(bucket), fields };
 }

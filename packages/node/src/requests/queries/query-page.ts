@@ -2,17 +2,17 @@ import { compareBytes, type RowKey, toHex } from "@coterie/core";
 import {
   cutTerm,
   PAGE_BYTES_MAX,
-  rowOfPosition,
   sharedLength,
   successor,
   type TermRange,
 } from "@coterie/shard-engine";
 import type { IndexMatch } from "@coterie/wire";
 import { type Failure, isFailure } from "../../local/wire/failure.ts";
-import { type Entries, orderOf } from "../../local/wire/index-entries.ts";
+import { orderOf } from "../../local/wire/index-entries.ts";
+import type { NamedRow, SteppedRows } from "./page-reader.ts";
 import { fingerprintOf, type QueryCursor } from "./query-cursor.ts";
 
-/** A key as a get has found it. */
+/** A key as the replicas have it. */
 export interface ReadKey {
   readonly match: IndexMatch;
   /** For each sibling that matches, its first whole term in the order of the query. */
@@ -30,8 +30,8 @@ export interface PageRequest {
   readonly keyBytes: number;
   /** The page should end now, so that it reaches the caller in time. */
   isLate(): boolean;
-  readEntries(range: TermRange, wanted: number): Promise<Entries | Failure>;
-  readKey(rowKey: RowKey): Promise<ReadKey | Failure>;
+  readRows(range: TermRange, wanted: number): Promise<SteppedRows | Failure>;
+  readKey(row: NamedRow): Promise<ReadKey | Failure>;
 }
 
 export interface Page {
@@ -59,7 +59,7 @@ const RETURNED_MAX = 256;
 const LONG_EDGE_BYTES = 512;
 
 /**
- * Makes one page of a query. Entries only say which keys to read. What a get finds decides whether a key is returned,
+ * Makes one page of a query. Entries only say which keys to look at. Its values decide whether a key is returned,
  * and where. The rules:
  *
  * 1. A page covers positions only up to the last one that it has handled. A short page is not the end.
@@ -89,18 +89,18 @@ export class QueryPage {
 
   /** A failure after the first key only ends the page early. The next page then meets it. */
   async fill(): Promise<Page | Failure> {
-    const { limit, cursor, readEntries } = this.#request;
+    const { limit, cursor, readRows } = this.#request;
     let edge = cursor?.edge;
     for (let steps = 1, wanted = limit; ; steps++, wanted = Math.min(2 * wanted, KEYS_MAX)) {
-      const entries = await readEntries(this.#rangeFrom(edge), wanted);
+      const entries = await readRows(this.#rangeFrom(edge), wanted);
       if (isFailure(entries)) return this.#handled ? this.#page(false) : entries;
-      const { positions, bound } = entries;
-      const names = positions.map((position) => toHex(rowOfPosition(position)));
-      for (const [at, position] of positions.entries()) {
+      const { rows, bound } = entries;
+      const names = rows.map(({ rowKey }) => toHex(rowKey));
+      for (const [at, { position }] of rows.entries()) {
         const name = names[at]!;
         if (this.#isFull() || (!this.#read.has(name) && this.#isSpent()))
           return this.#page(false, position);
-        if (!this.#read.has(name)) await this.#readWave(positions.slice(at), names.slice(at));
+        if (!this.#read.has(name)) await this.#readWave(rows.slice(at), names.slice(at));
         const read = this.#read.get(name);
         if (read !== undefined && isFailure(read))
           return this.#handled ? this.#page(false, position) : read;
@@ -135,7 +135,7 @@ export class QueryPage {
   }
 
   /** Reads the next keys that are not read yet: as many as may still be needed, and as fit. */
-  async #readWave(positions: readonly Uint8Array[], names: readonly string[]): Promise<void> {
+  async #readWave(rows: readonly NamedRow[], names: readonly string[]): Promise<void> {
     const { limit, keyBytes, readKey } = this.#request;
     const { cost } = this;
     const meanBytes = cost.keys === 0 ? keyBytes : cost.bytes / cost.keys;
@@ -143,8 +143,8 @@ export class QueryPage {
     const needed = Math.max(limit - this.#found.length, cost.keys - this.#found.length, 1);
     const count = Math.min(needed, fitting, WAVE_KEYS.max);
     const reads: Promise<void>[] = [];
-    for (let at = 0; at < positions.length && reads.length < count; at++) {
-      const [name, rowKey] = [names[at]!, rowOfPosition(positions[at]!)];
+    for (let at = 0; at < rows.length && reads.length < count; at++) {
+      const [name, rowKey] = [names[at]!, rows[at]!.rowKey];
       if (this.#read.has(name)) continue;
       this.#read.set(name, undefined);
       if (this.#returned.size > 0 && this.#returned.has(fingerprintOf(rowKey))) continue;
@@ -153,7 +153,7 @@ export class QueryPage {
         if (!isFailure(key)) cost.bytes += key.bytes;
         this.#read.set(name, isFailure(key) ? key : this.#placed(rowKey, key));
       };
-      reads.push(readKey(rowKey).then(note));
+      reads.push(readKey(rows[at]!).then(note));
     }
     await Promise.all(reads);
   }

@@ -5,7 +5,6 @@ import { POLICY } from "../src/attempts/attempts.ts";
 const searches: Search[] = [
   { policy: "read", before: "nothing", attemptsMax: 2 },
   { policy: "unhedgedRead", before: "nothing", attemptsMax: 2 },
-  { policy: "optionalRead", before: "nothing", attemptsMax: 2 },
   { policy: "repeatableWrite", before: "nothing", attemptsMax: 3 },
   { policy: "repeatableWrite", before: "inDoubt", attemptsMax: 2 },
   { policy: "exactWrite", before: "nothing", attemptsMax: 2 },

@@ -97,6 +97,7 @@ export {
   headOfPosition,
   isKeyOrder,
   KEY_ORDERS,
+  keyEntryKey,
   keyOfPosition,
   positionOfKey,
   positionsOfGroups,

@@ -29,6 +29,7 @@ const FEATURES = {
   transactions: true,
   backup: true,
   indexes: true,
+  listings: true,
 };
 
 const PROOFS: Readonly<Record<string, Runs>> = {
@@ -38,6 +39,7 @@ const PROOFS: Readonly<Record<string, Runs>> = {
   linearizable: { seeds: 10_000, nodes: 5, operations: 300, linearizable: true },
   transactions: { seeds: 5_000, nodes: 5, operations: 300, transactions: true },
   backups: { seeds: 2_000, nodes: 5, operations: 300, backup: true },
+  listings: { seeds: 2_000, nodes: 5, operations: 150, listings: true, deletes: true },
   types: { seeds: 10_000, nodes: 5, operations: 300, types: true },
   // Other seeds than those of tests and of daily work, which the code is known to pass.
   "fresh-ambushes": { seeds: 10_000, afterSeed: 2_000_000, ...AMBUSHES },

@@ -22,6 +22,8 @@ export const FEATURES: readonly Partial<SimulationOptions>[] = [
   { ranges: true, ringChanges: true },
   { feed: true, deletes: true, ringChanges: true },
   { consumers: true, ringChanges: true, operations: 150 },
+  { listings: true, deletes: true, ringChanges: true, operations: 150 },
+  { listings: true, upgrades: true, operations: 150 },
   { upgrades: true },
   { transactions: true, ringChanges: true },
   { transactions: true, upgrades: true },

@@ -1,4 +1,3 @@
-import { partitionOf } from "@coterie/hash-ring";
 import { keyToken } from "@coterie/hash-ring/internal";
 import { create, GetTopologyResponseSchema } from "@coterie/wire";
 import { expect, test } from "vitest";
@@ -15,7 +14,7 @@ test.each([2, 3, 4])(
     );
     for (let key = 0; key < 20; key++) {
       const token = keyToken("notes", Uint8Array.of(key));
-      const byRing = topology.primariesOfPartition("notes", partitionOf(token, 16));
+      const byRing = topology.preferenceList("notes", token).slice(0, 3);
       expect(topology.primaries("notes", token).toSorted()).toEqual(byRing.toSorted());
     }
   },

@@ -2,10 +2,10 @@ import { decodeUtf8, toHex } from "@coterie/core";
 import { readableLinearizableState } from "@coterie/quorum/internal";
 import {
   encodeRowKey,
+  keyEntryKey,
   linearizableKeysOnDisk,
   parseRowKey,
   RowValue,
-  rowOfPosition,
   rowsOnDisk,
   storedTerms,
 } from "@coterie/shard-engine";
@@ -36,7 +36,13 @@ export function faultOfEntries(
     const contents = [state?.content, state?.intent?.write?.content].filter((each) => !!each);
     return { rowKey: encodeRowKey(bucket, key, generation, keyGroup), contents };
   });
-  const stored = snapshot.spaces.indexEntries?.range(new Uint8Array(), undefined, Infinity) ?? [];
+  const ofKeyOrder = new Set(
+    [...ordinary, ...linearizable].map(({ rowKey }) =>
+      toHex(keyEntryKey(0, rowKey).subarray(ID_BYTES)),
+    ),
+  );
+  const all = snapshot.spaces.indexEntries?.range(new Uint8Array(), undefined, Infinity) ?? [];
+  const stored = all.filter(({ key }) => !ofKeyOrder.has(toHex(key.subarray(ID_BYTES))));
   const unclaimed = new Map(stored.map(({ key }) => [toHex(key.subarray(ID_BYTES)), key]));
   let wanted = 0;
   for (const { rowKey, contents } of [...ordinary, ...linearizable]) {
@@ -54,9 +60,7 @@ export function faultOfEntries(
     }
   }
   if (stored.length === wanted || disk.everRotted) return undefined;
-  const [extra] = [...unclaimed.values()].map((key) =>
-    parseRowKey(rowOfPosition(key.subarray(ID_BYTES))),
-  );
-  const example = extra ? `, such as one of key ${decodeUtf8(extra.key)} of ${extra.bucket}` : "";
+  const [extra] = unclaimed.keys();
+  const example = extra ? `, such as ${extra}` : "";
   return `${stored.length - wanted} entries belong to no value${example}`;
 }

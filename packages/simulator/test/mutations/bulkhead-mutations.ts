@@ -88,7 +88,7 @@ export const BULKHEAD_MUTATIONS: readonly Mutation[] = [
     "bulkheads: a refusal pauses the other buckets of a client",
     edit(
       "client/attempts/targets.js",
-      'link.credits.noteRefusal(route.bucket ?? "", untilMs)',
+      'link.credits.noteRefusal(this.#route.bucket ?? "", untilMs)',
       'link.credits.noteRefusal("quiet", untilMs)',
     ),
   ),

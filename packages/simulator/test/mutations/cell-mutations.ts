@@ -24,13 +24,4 @@ export const CELL_MUTATIONS: readonly Mutation[] = [
     "cells: a client without cells hears of no silent owner",
     edit("node/requests/topology.js", ".slice(1)", ""),
   ),
-  mutationShownBy(
-    { file, title: "die does not wait for them" },
-    "cells: a listing waits for a dead node although another primary can answer",
-    edit(
-      "client/ranges/live-keys.js",
-      "(listing.waiting.length > 0 || listing.isMoving) &&",
-      "false &&",
-    ),
-  ),
 ];

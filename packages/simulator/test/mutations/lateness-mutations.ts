@@ -42,11 +42,6 @@ export const LATENESS_MUTATIONS: readonly Mutation[] = [
     edit(ATTEMPTS, "dueMs = nodes.repeatableAtMs();", ";"),
   ),
   mutationShownBy(
-    { file, title: "does not wait for room" },
-    "lateness: a listing waits in the line of a late node",
-    edit("client/attempts/targets.js", "POLICY.optionalRead && first.health.isLate", "null"),
-  ),
-  mutationShownBy(
     { file, title: "if all links are slow" },
     "lateness: a node is judged without a look at the others",
     edit("peer-session/peer-health.js", "FACTOR * Math.max(0, othersMs - distanceMs)", "0"),

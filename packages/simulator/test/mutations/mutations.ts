@@ -26,6 +26,7 @@ import { INDEX_ENTRY_MUTATIONS } from "./index-entry-mutations.ts";
 import { LATENESS_MUTATIONS } from "./lateness-mutations.ts";
 import { LIFECYCLE_MUTATIONS } from "./lifecycle-mutations.ts";
 import { LINEARIZABLE_MUTATIONS } from "./linearizable-mutations.ts";
+import { LISTING_MUTATIONS } from "./listing-mutations.ts";
 import { LOST_REGION_MUTATIONS } from "./lost-region-mutations.ts";
 import {
   edit,
@@ -539,6 +540,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...BACKUP_HISTORY_MUTATIONS,
   ...CUT_MUTATIONS,
   ...WATCH_MUTATIONS,
+  ...LISTING_MUTATIONS,
   ...BULKHEAD_MUTATIONS,
   ...WINDOW_MUTATIONS,
   ...BULK_MUTATIONS,

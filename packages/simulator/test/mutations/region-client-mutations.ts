@@ -25,7 +25,7 @@ export const REGION_CLIENT_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "a listing with each" },
     "regions: a listing with each asks one region",
-    edit("client/ranges/live-keys.js", 'options.regions === "each"', "false"),
+    edit("node/requests/queries/page-reader.js", "regions === Regions.EACH", "regions === -1"),
   ),
   mutationShownBy(
     { file, title: "a slow link" },

@@ -64,8 +64,8 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
     "windows: a call waits at a dead node after the others have refused it",
     edit(
       TARGETS,
-      "this.#route.only === undefined && ",
-      'this.#request.policy.overlaps !== "ifSlow" && ',
+      "return !this.#shared.failFast",
+      'return this.#request.policy.overlaps !== "ifSlow" && !this.#shared.failFast',
     ),
   ),
   ofGate(

@@ -1,5 +1,5 @@
 import { counter, type Key, type Store } from "@coterie/client/core";
-import type { ListResponse } from "@coterie/wire";
+import type { GetRangeResponse, ListResponse } from "@coterie/wire";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { Scenario, type ScenarioOptions } from "../../../src/scenario/scenario.ts";
 
@@ -10,6 +10,7 @@ export type Mode = (typeof MODES)[number];
 export class ListedBucket {
   /** What nodes have answered to listings. */
   readonly pages: ListResponse[] = [];
+  readonly ranges: GetRangeResponse[] = [];
   readonly scenario: Scenario;
   readonly mode: Mode;
   store!: Store;
@@ -25,7 +26,10 @@ export class ListedBucket {
     const process = await SdkProcess.start({
       ...{ name: "app", world, cluster, random: world.random },
       storeOptions: { defaults: { timeoutMs: 10_000 } },
-      onReply: (_, body) => body.case === "list" && listed.pages.push(body.value),
+      onReply: (_, body) => {
+        if (body.case === "list") listed.pages.push(body.value);
+        if (body.case === "getRange") listed.ranges.push(body.value);
+      },
     });
     listed.store = process.store;
     await listed.scenario.run(200);
@@ -43,7 +47,12 @@ export class ListedBucket {
   }
 
   all<T>(items: AsyncIterable<T>): Promise<T[]> {
-    return this.done(Array.fromAsync(items));
+    const collect = async () => {
+      const all: T[] = [];
+      for await (const item of items) all.push(item);
+      return all;
+    };
+    return this.done(collect());
   }
 
   /** The keys of a listing, each after its group. */
@@ -70,7 +79,7 @@ export class ListedBucket {
     if (bucket)
       return void (await (group === undefined ? bucket : bucket.group(group)).delete(key));
     const raw = group === undefined ? this.raw : this.raw.group(group);
-    await raw.delete(key, this.mode === "linearizable" ? "unseen" : await raw.get(key));
+    await raw.delete(key, await raw.get(key));
   }
 
   /** Puts the keys `prefix` + 000 and so on. */

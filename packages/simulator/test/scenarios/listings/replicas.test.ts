@@ -1,0 +1,162 @@
+import { serialize } from "node:v8";
+import { encodeUtf8 } from "@coterie/core";
+import type { AnySpace, OrderedTransaction } from "@coterie/shard-engine";
+import { afterEach, describe, expect, it } from "vitest";
+import { orError } from "../../../src/clients/single-writes.ts";
+import type { Message } from "../../../src/recording/messages.ts";
+import { ListedBucket, type Mode } from "./listed-bucket.ts";
+
+let listed: ListedBucket;
+let messages: Message[];
+let holds: (message: Message) => boolean;
+afterEach(() => listed.scenario.close());
+
+async function begin(mode: Mode, nodes = 3): Promise<void> {
+  messages = [];
+  holds = () => false;
+  const onMessage = (message: Message) => {
+    messages.push(message);
+    if (holds(message)) message.carrier.hold();
+  };
+  // Without hints, a replica that was down stays behind.
+  listed = await ListedBucket.begin(mode, { nodes, hintBytesMax: 1, onMessage });
+}
+
+/** The calls between nodes that a job causes. */
+async function costOf(job: () => Promise<unknown>) {
+  await listed.scenario.run(1_000);
+  messages.length = listed.pages.length = 0;
+  await job();
+  const calls = (...kinds: string[]) =>
+    messages.filter(({ kind, isReply }) => !isReply && kinds.includes(kind)).length;
+  return { gets: calls("read", "linearizableKey", "get") };
+}
+
+describe.each(["siblings", "lww", "linearizable"] as const)("in a %s bucket", (mode) => {
+  it.each([3, 6])("a listing among %i nodes that agree needs no get", async (nodes) => {
+    await begin(mode, nodes);
+    const keys = await listed.fill(250);
+    // The ballots are of an older epoch from now on.
+    await listed.done(listed.store.bucket("other", { mode: "linearizable" }).put("k", 1));
+    const cost = await costOf(async () => {
+      const entries = await listed.all(listed.raw.entries());
+      expect(entries.map(({ key }) => key)).toEqual(keys);
+    });
+    expect(cost).toMatchObject({ gets: 0 });
+  });
+
+  it("a listing, and a range of a group, pass no deleted keys", async () => {
+    await begin(mode);
+    await listed.fill(300, "k", "g");
+    await listed.done(listed.put("z", "g"));
+    expect(await listed.done(listed.raw.clear({ prefix: "k" }))).toBe(300);
+    await costOf(async () => expect(await listed.names()).toEqual(["g/z"]));
+    expect(listed.pages.map(({ lookedAt }) => lookedAt)).toEqual([1]);
+    for (const reverse of [false, true]) {
+      const page = await listed.done(listed.raw.group("g").range({ reverse }));
+      expect(page.entries.map(({ key }) => key)).toEqual(["z"]);
+    }
+    expect(listed.ranges.slice(-2).map(({ lookedAt }) => lookedAt! < 80)).toEqual([true, true]);
+  });
+
+  it("a replica that has missed puts and deletes neither hides a key nor brings one back", async () => {
+    await begin(mode);
+    const { scenario } = listed;
+    const old = await listed.fill(30, "a");
+    await listed.fill(3, "k", "emptied");
+    await listed.fill(3, "k", "thinned");
+    scenario.crash("n3");
+    const added = await listed.fill(30, "b");
+    for (const key of old.slice(0, 25)) await listed.done(listed.delete(key));
+    await listed.done(listed.raw.group("emptied").clear());
+    await listed.done(listed.raw.group("thinned").clear({ to: "k002" }));
+    scenario.crash("n1", "n2");
+    await scenario.start("n3");
+    await scenario.start("n2");
+    await scenario.run(3_000);
+    expect(await listed.all(listed.raw.groups())).toMatchObject([{ group: "thinned" }]);
+    const wanted = [...old.slice(25), ...added, "thinned/k002"];
+    const paged: string[] = [];
+    let cursor: string | undefined;
+    do {
+      const page = await listed.done(listed.raw.range({ limit: 7, cursor }));
+      paged.push(...page.entries.map(({ group, key }) => (group ? `${group}/${key}` : key)));
+      cursor = page.next;
+    } while (cursor !== undefined);
+    expect(paged).toEqual(wanted);
+  });
+
+  it("keys that an earlier release has written are listed before and after the nodes have ordered them", async () => {
+    await begin(mode);
+    const { scenario } = listed;
+    const keys = await listed.fill(600);
+    await listed.done(listed.delete(keys.pop()!));
+    scenario.crash("n1", "n2", "n3");
+    // That release writes no entries, and does not renew this record.
+    for (const { disk } of scenario.cluster.nodes) {
+      const transaction = disk.open().begin() as OrderedTransaction<AnySpace>;
+      transaction.delete("meta", encodeUtf8("leaves/key-order"));
+      for (const { key } of transaction.range("indexEntries", new Uint8Array(), undefined, 20))
+        transaction.delete("indexEntries", key);
+      transaction.commit();
+      disk.commitMs = 300;
+    }
+    await scenario.start("n1", "n2", "n3");
+    // Without the order, the nodes find the keys among all rows, and get each.
+    const list = async () =>
+      expect(await listed.names({ reverse: true })).toEqual(keys.toReversed());
+    expect((await costOf(list)).gets).toBeGreaterThanOrEqual(keys.length);
+    await scenario.run(60_000);
+    expect((await costOf(list)).gets).toBe(0);
+  });
+
+  it("a listing fails, and does not come out short, while a partition lacks its quorum", async () => {
+    await begin(mode, 5);
+    await listed.fill(40);
+    listed.scenario.crash("n1", "n2", "n3");
+    await listed.scenario.run(3_000);
+    expect(await listed.done(orError(listed.raw.count()))).toMatchObject({ code: "UNAVAILABLE" });
+  });
+});
+
+it("a listing of keys brings no values from any node", async () => {
+  await begin("lww", 5);
+  for (let i = 0; i < 20; i++)
+    await listed.done(listed.put(`k${i}`, undefined, "x".repeat(50_000)));
+  const bytesOf = async (job: () => Promise<unknown>) => {
+    await costOf(job);
+    return [...new Set(messages.map(({ carrier }) => carrier))].reduce(
+      (sum, { frame }) => sum + serialize(frame).length,
+      0,
+    );
+  };
+  expect(await bytesOf(() => listed.names())).toBeLessThan(200_000);
+  expect(await bytesOf(() => listed.all(listed.raw.entries()))).toBeGreaterThan(1_000_000);
+});
+
+it("a linearizable key whose delete only one replica has accepted does not go and come back", async () => {
+  await begin("linearizable");
+  const { scenario, store } = listed;
+  const [first, second, third] = scenario.cluster.nodes.map(({ id }) => id) as [
+    string,
+    string,
+    string,
+  ];
+  scenario.crash(third);
+  await scenario.run(3_000);
+  await listed.done(listed.put("k"));
+  holds = ({ phase, isReply }) => phase === "accept" && !isReply;
+  const deleted = store.bucket("b", { mode: "linearizable" }).delete("k", { timeoutMs: 500 });
+  expect(await listed.done(orError(deleted))).toMatchObject({ inDoubt: true });
+  const leader = messages.findLast(holds)!.from === first ? first : second;
+  const other = leader === first ? second : first;
+  scenario.crash(first, second);
+  holds = () => false;
+  await scenario.start(leader, third);
+  await scenario.run(1_000);
+  const shown = await listed.names();
+  scenario.crash(leader);
+  await scenario.start(other);
+  await scenario.run(3_000);
+  expect(await listed.names()).toEqual(shown);
+});

@@ -27,7 +27,7 @@ import { bucketNamed, type QueriedBucket } from "./queried-bucket.ts";
 const NOTHING = new Uint8Array(0);
 const KEY_ORDER = { name: "", fields: [] };
 
-/** Lists the keys of buckets in their order, at any node. docs/internals/indexes.md explains the rules. */
+/** Lists the keys of buckets in their order, at any node. docs/internals/listings.md explains the rules. */
 export class Listings {
   readonly #parts: PageReaderParts;
   readonly #path: RequestPath;

@@ -9,6 +9,10 @@
 // total 130. A *correction* takes a span back, or lets it count again. It is two tallies, here one with +100 and one
 // with −130. They have the numbers of the span's ends, and series whose names follow from the series that they correct.
 // So two runs at the same time write the same tallies, and a later run finds them.
+//
+// A name leads only from a series to its corrections. So a row that has a correction must also name its series, and the
+// corrections before it. Rounds keep the notes of such a row (`spentNotes`), but a round may drop a note between the
+// read and the write of an undo. Therefore an undo relies on no note that it has read: it writes them all again.
 import { encodeUtf8 } from "@coterie/core";
 import type { Version } from "@coterie/versions";
 import { hashOf, isOfUndo, type KeyToUndo, type UndoWrite } from "@coterie/versions";
@@ -53,14 +57,18 @@ export function undoCounter(part: Part, written: ReadonlySet<Version>): Opposite
   // The read may have missed the last tallies of the window.
   const now = new Map(stateOf([...part.after, ...part.now]));
   // After a round has dropped the note of a correction, a later undo may have used its name again.
+  const counting = stateOf(part.now.filter((each) => !isOfUndo(each) && !isNote(each.value)));
   for (const name of stateOf(part.now.filter((each) => written.has(each) && isOfUndo(each))).keys())
-    now.set(name, read.get(name)!);
+    if (!counting.has(name)) now.set(name, read.get(name)!);
   const { path } = part.entry;
-  // A series that is gone was removed as a whole. Its note is written again, so that later runs find its corrections.
+  // A series that is gone was removed as a whole, and a round has dropped its note.
   const gone = [...new Map([...before, ...after])].filter(([name]) => !read.has(name));
-  const added = gone.map(([series, { counted, expiresAtMs }]) =>
-    writeOf(path, { type: "noted", tallies: [{ ...counted, series }] }, expiresAtMs),
-  );
+  const added = [
+    ...copiesOfNotes(path, part.now),
+    ...gone.map(([series, { counted, expiresAtMs }]) =>
+      writeOf(path, { type: "noted", tallies: [{ ...counted, series }] }, expiresAtMs),
+    ),
+  ];
   const present = counterOf([...part.after, ...part.now]);
   let [isDue, isAnyMissing, isAnyLeft] = [false, false, false];
   const known = new Map([...now, ...after, ...before]);
@@ -91,11 +99,21 @@ export function undoCounter(part: Part, written: ReadonlySet<Version>): Opposite
     return isAsBefore || !(isDue || isAnyMissing) ? undefined : "changedAgain";
   }
   if (!isDue) return undefined;
-  if (isAnyLeft) return { removed: [], added };
+  if (isAnyLeft) return { removed: part.now.filter(isNoteOfUndo), added };
   // Without an increment, the counter is absent. The note takes the corrections too, which another run may write.
   const lastMs = Math.max(...[...now.values()].map(({ expiresAtMs }) => expiresAtMs ?? Infinity));
   const note = writeOf(path, present.noted!, Number.isFinite(lastMs) ? lastMs : undefined);
   return { removed: part.now.filter((each) => !isNoteOfClient(each)), added: [note] };
+}
+
+/** Copies of the notes among these versions, each of them once. */
+function copiesOfNotes(path: Path, versions: readonly Version[]): UndoWrite[] {
+  const copies = new Map<string, UndoWrite>();
+  for (const [count, { expiresAtMs }] of countsOf(versions)) {
+    if (count.type === "noted")
+      copies.set(`${countText(count)} ${expiresAtMs}`, writeOf(path, count, expiresAtMs));
+  }
+  return [...copies.values()];
 }
 
 /** The names of the two tallies of a correction. Those with one sign are numbered from 0. */
@@ -139,17 +157,22 @@ function talliesFor(series: string, spans: readonly Span[], state: State): Tally
   });
 }
 
-/** What a series adds to the value: what it has counted, and its corrections, as far as no removal has noted them. */
+/**
+ * What a series adds to the value: what it has counted, and its corrections, as far as no removal has noted them. A
+ * correction is a series too. It has corrections of its own if an undo has met it without its series, as release 0.9.0
+ * could leave it.
+ */
 function spansOf(series: string, state: State): Span[] {
   const own = state.get(series);
   const spans: Span[] = own ? [{ from: own.noted, to: own.counted, sign: 1 }] : [];
   for (const sign of SIGNS) {
     for (const names of correctionsOf(series, sign, state)) {
       const [first, second] = names.map((name) => state.get(name)) as [Series, Series];
-      if (second.noted.number > 0) continue;
+      const times = timesAt(second.counted, spansOf(names[1], state));
+      if (times === 0) continue;
       const from = { number: first.counted.number - 1, total: -sign * first.counted.total };
       const to = { number: second.counted.number, total: sign * second.counted.total };
-      spans.push({ from, to, sign });
+      spans.push({ from, to, sign: sign * times });
     }
   }
   return spans;
@@ -162,12 +185,16 @@ function piecesOf(series: string, states: readonly State[]) {
     spans.flat().flatMap(({ from, to }) => [from, to].map((end) => [end.number, end])),
   );
   const points = [...ends.values()].sort((a, b) => a.number - b.number);
-  return points.slice(1).map((to, at) => {
-    const covers = (span: Span): boolean =>
-      span.from.number < to.number && to.number <= span.to.number;
-    const times = spans.map((each) => each.filter(covers).reduce((sum, { sign }) => sum + sign, 0));
-    return { from: points[at]!, to, times };
-  });
+  return points
+    .slice(1)
+    .map((to, at) => ({ from: points[at]!, to, times: spans.map((each) => timesAt(to, each)) }));
+}
+
+/** How often these spans count the increment that has led to a point. */
+function timesAt({ number }: Point, spans: readonly Span[]): number {
+  return spans
+    .filter(({ from, to }) => from.number < number && number <= to.number)
+    .reduce((sum, { sign }) => sum + sign, 0);
 }
 
 /** Whether a client has removed more than it had at the end of the window. */
@@ -179,6 +206,10 @@ function isNotedSince(after: State, now: readonly Version[]): boolean {
 
 function isNoteOfClient(version: Version): boolean {
   return !isOfUndo(version) && isNote(version.value);
+}
+
+function isNoteOfUndo(version: Version): boolean {
+  return isOfUndo(version) && isNote(version.value);
 }
 
 function stateOf(versions: readonly Version[]): State {

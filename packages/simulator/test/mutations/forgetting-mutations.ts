@@ -75,4 +75,16 @@ export const FORGETTING_MUTATIONS: readonly Mutation[] = [
     "now.set(name, read.get(name)!)",
     "void name",
   ),
+  bugOfUndo(
+    "in every order",
+    "an undo relies on the notes that it has read",
+    "...copiesOfNotes(path, part.now),",
+    "...copiesOfNotes(path, part.now.filter(isNoteOfUndo)),",
+  ),
+  bugOfUndo(
+    "without the note of its series",
+    "an undo misses the correction of a correction",
+    "timesAt(second.counted, spansOf(names[1], state))",
+    "Number(second.noted.number === 0)",
+  ),
 ];

@@ -1,6 +1,8 @@
 import { counter, map, set } from "@coterie/client/core";
+import { rowsOnDisk } from "@coterie/shard-engine";
 import { create, RepairRequestSchema } from "@coterie/wire";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
+import { BackupCalls } from "../../../src/clients/backup/backup-calls.ts";
 import {
   ForgettingStory,
   mergeLate,
@@ -29,6 +31,28 @@ it.each<[string, (story: ForgettingStory) => Promise<void>]>([
   ["a bookmark reads a collected key without all nodes", (story) => readLate(story, true)],
 ])("%s", async (_, episode) => {
   await episode(keys);
+  expect(keys.story.harness.violations).toEqual([]);
+});
+
+it("a repeated undo counts once if a round has dropped a note between the read and the write of the first undo", async () => {
+  const { cluster, world } = keys.story.harness;
+  const hasNote = (): boolean =>
+    cluster.nodes
+      .flatMap(({ disk }) => rowsOnDisk(disk.copy()))
+      .flatMap(({ bucket, versions }) => (bucket === "views" && versions?.siblings) || [])
+      .some(({ tombstone }) => !tombstone);
+  const { write } = BackupCalls.prototype;
+  const spy = vi.spyOn(BackupCalls.prototype, "write");
+  onTestFinished(() => spy.mockRestore());
+  spy.mockImplementation(async function (this: BackupCalls, method, fields) {
+    if (method === "restoreRows") {
+      spy.mockRestore();
+      expect(hasNote()).toBe(true);
+      while (hasNote()) await world.sleep(200);
+    }
+    return write.call(this, method, fields);
+  });
+  await undoLate(keys, "views", () => false);
   expect(keys.story.harness.violations).toEqual([]);
 });
 

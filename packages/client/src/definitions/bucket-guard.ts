@@ -160,7 +160,7 @@ export class BucketGuard {
     checked: () => Promise<void>,
     left: () => { timeoutMs: number },
   ): Promise<void> {
-    const late = `no node has said in time whether bucket "${name}" exists: nothing was done`;
+    const late = `no node has said in time whether bucket "${name}" exists: nothing was done. A new bucket needs a majority of the owners, and "coterie status" shows which are down`;
     for (;;) {
       try {
         return await waitInTime(checked(), left(), this.#sender, late);

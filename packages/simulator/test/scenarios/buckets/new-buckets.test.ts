@@ -1,5 +1,5 @@
 // A majority of the owners creates a bucket, and only a majority can say that there is none.
-import { decodeUtf8, encodeUtf8 } from "@coterie/core";
+import { decodeUtf8, encodeUtf8, SeededRandom } from "@coterie/core";
 import { isFailure, serveOperation } from "@coterie/node";
 import {
   BucketMode,
@@ -15,6 +15,8 @@ import {
   ReadClusterBackupRequestSchema,
 } from "@coterie/wire";
 import { afterEach, expect, it } from "vitest";
+import { SdkProcess } from "../../../src/clients/sdk-process.ts";
+import { orError } from "../../../src/clients/single-writes.ts";
 import { Scenario, type ScenarioOptions } from "../../../src/scenario/scenario.ts";
 import { operatorAt } from "../ring-changes/ring-operator.ts";
 
@@ -86,6 +88,23 @@ it("a node behind a cut neither creates a bucket nor calls its keys absent, and 
   await s.run(5_000);
   expect(bucketAt("n1")).toMatchObject({ mode: LWW, ttlMs: 60_000 });
 });
+
+it.each(["lww", "linearizable"] as const)(
+  "the SDK says that a new %s bucket needs a majority, also if the call ends before the nodes refuse",
+  async (mode) => {
+    await begin();
+    const { world, cluster } = s;
+    const { store } = new SdkProcess({ world, cluster, random: new SeededRandom(1), name: "app" });
+    await done(store.ready(10_000));
+    for (const id of ["n2", "n3"]) s.machine(id).crash();
+    const carts = store.bucket<number>("carts", { mode: mode as "lww" });
+    expect(await done(orError(carts.put("key", 1, { timeoutMs: 500 })))).toMatchObject({
+      code: "UNAVAILABLE",
+      message: expect.stringContaining("A new bucket needs a majority of the owners"),
+    });
+    store.close();
+  },
+);
 
 it("a node that is alone defines and writes a bucket that it knows", async () => {
   await begin();

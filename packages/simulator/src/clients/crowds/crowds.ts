@@ -65,8 +65,9 @@ export const crowds: OptionalWorkload = {
         const undo = slowDownCalls(harness);
         await harness.until(callIdleNodes(harness, crowd, writes));
         // In a third of the seeds, all calls go to one node that is never busy. It must not flood its replicas.
-        const near = cluster.nodes.filter((node) => node.isRunning && node.region === parts.region);
-        const idle = below(random, 3) === 0 ? pick(random, near) : undefined;
+        // A clock that has jumped stays wrong, and its node refuses lww writes whatever the load is.
+        const near = cluster.nodes.filter((node) => node.tellsTime && node.region === parts.region);
+        const idle = below(random, 3) === 0 && near.length > 0 ? pick(random, near) : undefined;
         const only = idle && { address: idle.address, name: "tunnel" };
         const options = only && { ...only, storeOptions: { ...storeOptions, discover: false } };
         const surplus = options ? harness.own(await Crowd.start({ ...parts, ...options })) : crowd;

@@ -92,6 +92,8 @@ export interface LockPorts {
 export const TTL_MS = 10_000;
 /** One call gets this share of the lease. If a node hangs, there is time left to ask another one. */
 const CALL_SHARE = 1 / 6;
+/** A write that takes less than this share of that time shows that the nodes would accept such a call again. */
+const QUICK_SHARE = 1 / 4;
 /** If less than this share of the lease is left when it is confirmed, it is renewed before the caller gets the lock. */
 const FRESH_SHARE = 1 / 2;
 /** Each call gets this much, however little time the caller has left: the cluster must have time to answer. */
@@ -181,6 +183,8 @@ class LockKeeper {
   #doubt: { readonly write: LockWrite; readonly operationId: string } | undefined;
   /** The last call that failed since the lock was confirmed. */
   #failure: unknown;
+  /** Nodes have refused a call because of their load, and no write has been quick since. */
+  #areNodesBusy = false;
   /** Aborts `signal` when the lock can no longer be relied on. */
   #alarm: Timer | undefined;
   /** Ends the watch that began after the last read. */
@@ -470,20 +474,22 @@ class LockKeeper {
   async #write(write: LockWrite): Promise<void> {
     const { record, ifVersion } = write;
     const operationId = this.#doubt?.write === write ? this.#doubt.operationId : undefined;
-    // Busy nodes refuse a call that has less time than they need, so its repeat gets all that the lock has left.
+    // Busy nodes refuse a call that has less time than they need, so writes then get all that the lock has left.
     const failure = this.#failure instanceof CoterieError ? this.#failure : undefined;
-    const isRefused = failure?.code === "OVERLOADED" || failure?.refusal?.code === "OVERLOADED";
-    const shareMs = Math.max(this.#ttlMs * CALL_SHARE, isRefused ? this.#validMs : 0);
+    this.#areNodesBusy ||= [failure?.code, failure?.refusal?.code].includes("OVERLOADED");
+    const usualMs = this.#ttlMs * CALL_SHARE;
+    const shareMs = Math.max(usualMs, this.#areNodesBusy ? this.#validMs : 0);
     // A lock that is held must outlive a slow spell of the cluster, however soon other calls of the store give up.
     const timeoutMs = this.#state === "waiting" ? Math.min(shareMs, this.#callMs) : shareMs;
     const options = { ifVersion, operationId, timeoutMs };
-    const renewedAtMs = this.#ports.clock.nowMs();
+    const [renewedAtMs, beganMs] = [this.#ports.clock.nowMs(), this.#monotonicMs];
     try {
       const { version } =
         record === undefined
           ? await this.#bucket.delete(this.#name, options)
           : await this.#bucket.put(this.#name, { ...record, renewedAtMs }, options);
       this.#claim.wrote(version, this.#monotonicMs);
+      if (this.#monotonicMs - beganMs < usualMs * QUICK_SHARE) this.#areNodesBusy = false;
       this.#failure = undefined;
       this.#setAlarm();
       if (this.#state === "held") this.#tellRenewal();

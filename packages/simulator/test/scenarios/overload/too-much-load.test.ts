@@ -109,8 +109,7 @@ it("a frozen node is passed while the other two are busy", async () => {
 });
 
 it("a lock is renewed and a consumer keeps its place in a program whose calls are refused", async () => {
-  // The lock is so short that it is lost with some seeds.
-  await begin({ calls: "linearizable", seed: 2 });
+  await begin({ calls: "linearizable" });
   const store = run.crowd.stores[0]!;
   const jobs = store.bucket<number>("jobs", { mode: "lww" });
   await done(jobs.put("first", 0));

@@ -99,6 +99,15 @@ describe("with all features", { tags: "long", timeout: 300_000 }, () => {
   });
 });
 
+it.each([
+  ["an idle node does not flood its far replicas whenever they have caught up", 201_630_056],
+  ["a crowd gets its capacity although one node has a wrong clock", 31_000_019],
+])("%s", async (_, seed) => {
+  const features = { crowds: true, faults: FAULT_KINDS };
+  const { violations } = await simulate({ seed, nodes: 3, operations: 100, ...features });
+  expect(violations).toEqual([]);
+});
+
 it("nodes that lack CPU time do not take a moderate load for idleness", async () => {
   const features = { crowds: true, regions: true, faults: FAULT_KINDS };
   const { violations } = await simulate({
@@ -312,6 +321,9 @@ it.each([1, 2, 4, 5])(
   },
 );
 
-it("restores, undos and bookmarks stay right after rounds have forgotten", async () => {
-  expect(await playForgetting(4)).toEqual([]);
-});
+it.each([4, 7_200_064])(
+  "restores, undos and bookmarks stay right after rounds have forgotten, seed %i",
+  async (seed) => {
+    expect(await playForgetting(seed)).toEqual([]);
+  },
+);

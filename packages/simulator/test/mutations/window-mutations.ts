@@ -27,7 +27,17 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     load("a lock is renewed"),
     "windows: a refused renewal of a lock gets no more time",
-    edit("client/locks/lock.js", "isRefused ? this.#validMs : 0", "0"),
+    edit("client/locks/lock.js", "this.#areNodesBusy ? this.#validMs : 0", "0"),
+  ),
+  mutationShownBy(
+    load("a lock is renewed"),
+    "windows: each renewal of a lock begins with too little time for busy nodes",
+    edit("client/locks/lock.js", "this.#areNodesBusy ||=", "this.#areNodesBusy ="),
+  ),
+  mutationShownBy(
+    { file: "overload/far-replicas.test.ts", title: "does not flood" },
+    "windows: permits grow faster than far replicas report their load",
+    edit(GATE, "this.#busyMs + CAUTION_MS", "-Infinity"),
   ),
   mutationShownBy(
     load("ignores its window"),

@@ -219,6 +219,26 @@ test("a crowd without credits is refused at once what would wait long, and for l
   expect(await quiet[0]).toBe(DONE);
 });
 
+test("a client with credits is asked to pause for half a second at most, however long the queue is", async () => {
+  const f = await slowGate();
+  const origin = { from: "a", knowsCredits: true };
+  f.hold(2_000, 0, { origin });
+  expect(await f.hold(1, 0, { origin, timeoutMs: 10 })[0]).toMatchObject({ retryAfterMs: 500 });
+});
+
+test("soon after something was busy, the running requests at most double in the time of one request", async () => {
+  const f = await slowGate();
+  f.hold(2_000, 0, { origin: { from: "a", knowsCredits: true } });
+  await f.time.run(20);
+  f.queueMs = 0;
+  f.begun.length = 0;
+  await f.time.run(300);
+  expect(f.begun.length).toBeLessThan(128);
+  expect(f.gate.creditsOf("b")).toBeLessThan(256);
+  await f.time.run(2_000);
+  expect(f.begun.length).toBeGreaterThan(1_900);
+});
+
 test("a node is at its capacity once requests have waited for two seconds, and only while something is busy", async () => {
   const f = new Fixture();
   f.hold(500);

@@ -15,8 +15,13 @@ import { Permits } from "./permits.ts";
 const NEWEST = 1 / 16;
 /** After this time without requests, other work need not give way to them. */
 const QUIET_MS = 1_000;
-/** Limits of the time after which a refused client should try again. */
-const RETRY_MS = { min: 100, max: TRAFFIC.sdk.pauseMsMax };
+/** For this time after something was busy, the permits grow no faster than the replicas can report their load. */
+const CAUTION_MS = 4 * TRAFFIC.gate.workMs;
+/**
+ * Limits of the time after which a refused client should try again. A client that knows credits sends nothing of the
+ * bucket meanwhile. Its credits already slow it down, and a longer pause would leave the node idle.
+ */
+const RETRY_MS = { min: 100, withCredits: TRAFFIC.gate.workMs, max: TRAFFIC.sdk.pauseMsMax };
 /** A crowd without credits is asked to pause for this many times as long as the overload has lasted. */
 const RETRY_FACTOR = 8;
 /** The node is at its capacity once it has held calls back for `after`, without a pause of `pause`. */
@@ -288,11 +293,12 @@ export class OverloadGate {
   #tick(sinceLastMs: number, monotonicMs: number): void {
     const busy = this.#load.busy(this.#isFar);
     this.#isTicking = true;
-    this.#permits.tick(sinceLastMs, busy?.queueMs ?? 0);
+    const wasBusy = monotonicMs < this.#busyMs + CAUTION_MS;
+    this.#permits.tick(sinceLastMs, busy?.queueMs ?? 0, wasBusy ? this.#tookMs : 0);
     if (busy !== undefined) this.#noteBusy(busy, monotonicMs);
     this.#beginWaiting(monotonicMs);
-    // Calls for other regions take no credits. They wait here instead.
-    this.#adaptCredits(busy !== undefined && !this.#isFar, monotonicMs);
+    // While permits grow slowly, the surplus belongs in the clients too. Calls for other regions take no credits.
+    this.#adaptCredits((busy !== undefined || wasBusy) && !this.#isFar, monotonicMs);
     this.#isTicking = this.#permits.needsTicks || this.#leastCredits < UNLIMITED;
     if (!this.#isTicking) return;
     this.#timers.after(TRAFFIC.gate.tickMs, () => {
@@ -409,7 +415,8 @@ export class OverloadGate {
     const isCrowd = !ticket.origin?.knowsCredits && this.#isCrowded(ticket);
     const lastedMs = isCrowd ? this.#holding.lastMs - this.#holding.firstMs : 0;
     const askedMs = Math.max(this.#waitMs(ticket) / 4, RETRY_FACTOR * lastedMs);
-    const retryAfterMs = Math.round(Math.max(RETRY_MS.min, Math.min(RETRY_MS.max, askedMs)));
+    const mostMs = ticket.origin?.knowsCredits ? RETRY_MS.withCredits : RETRY_MS.max;
+    const retryAfterMs = Math.round(Math.max(RETRY_MS.min, Math.min(mostMs, askedMs)));
     const sentence = `this node has ${why}, and takes no more at present: ask again in ${retryAfterMs} ms; nothing was done`;
     ticket.finish(failure(Error_Code.OVERLOADED, sentence, { retryAfterMs }));
   }

@@ -32,7 +32,10 @@ export function permitsFor(rows: number, bytes: number): number {
  * comes later. Therefore a node runs only as much as keeps it busy.
  *
  * While nothing is busy, each tick adds room, however long the requests take. Otherwise the limit falls to
- * `permitsMin`, which keeps frames and commits efficient. It falls further only if even that makes long queues. Pure.
+ * `permitsMin`, which keeps frames and commits efficient. It falls further only if even that makes long queues.
+ *
+ * In an overload, a calm tick may only mean that the replicas have not yet reported the latest work. Their report takes
+ * about as long as a request. So soon after something was busy, the limit at most doubles in that time. Pure.
  */
 export class Permits {
   #limit = permitsMin;
@@ -68,14 +71,19 @@ export class Permits {
     this.#taken -= held;
   }
 
-  /** `sinceLastMs` is 0 for the first tick of a series. `queueMs`: see `Busy`. It is 0 if nothing is busy. */
-  tick(sinceLastMs: number, queueMs: number): void {
+  /**
+   * `sinceLastMs` is 0 for the first tick of a series. `queueMs`: see `Busy`. It is 0 if nothing is busy.
+   * `doublingMs`: the limit needs at least this time to double. With 0, it grows freely.
+   */
+  tick(sinceLastMs: number, queueMs: number, doublingMs = 0): void {
     this.#unseenTicks = Math.max(0, this.#unseenTicks - 1);
     // A late tick shows a queue that may be about to stand.
     const isPrompt = sinceLastMs > 0 && sinceLastMs < tickMs + LOOP_TARGET_MS;
+    const most = doublingMs > 0 ? this.#limit * 2 ** (sinceLastMs / doublingMs) : Infinity;
+    const grown = GROWTH * Math.min(this.#limit, this.#taken) + permitsMin;
     const wanted =
       queueMs === 0 && isPrompt && this.#unseenTicks === 0
-        ? GROWTH * Math.min(this.#limit, this.#taken) + permitsMin
+        ? Math.max(permitsMin, Math.min(grown, most))
         : Math.max(SURE, permitsMin * Math.min(1, LONG_QUEUE_MS / queueMs));
     const kept = sinceLastMs > 0 ? this.#limit * 2 ** (-sinceLastMs / HALF_LIFE_MS) : 0;
     this.#limit = Math.max(wanted, kept);

@@ -37,7 +37,7 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "overload/far-replicas.test.ts", title: "does not flood" },
     "windows: permits grow faster than far replicas report their load",
-    edit(GATE, "this.#busyMs + CAUTION_MS", "-Infinity"),
+    edit(GATE, "this.#busyMs > cautionFromMs", "false"),
   ),
   mutationShownBy(
     load("ignores its window"),

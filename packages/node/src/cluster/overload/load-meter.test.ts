@@ -39,7 +39,7 @@ test("a shard is busy while its work keeps waiting long", async () => {
     await time.run(60);
     meter.noteShardWait(60, time.monotonicMs());
   }
-  expect(meter.busy).toEqual({ what: "a shard of n1", queueMs: 60 });
+  expect(meter.busy).toEqual({ what: "a shard of n1", queueMs: 60, isOwn: true });
   await time.run(200);
   expect(meter.busy).toBeUndefined();
 });

@@ -65,7 +65,11 @@ export class LoadMeter {
     const loopMs = this.#loop.at(monotonicMs);
     const queueMs = Math.max(loopMs, this.#shards.at(monotonicMs));
     if (queueMs === 0) return undefined;
-    return { what: `${loopMs > 0 ? "the event loop" : "a shard"} of ${this.#self}`, queueMs };
+    return {
+      what: `${loopMs > 0 ? "the event loop" : "a shard"} of ${this.#self}`,
+      queueMs,
+      isOwn: true,
+    };
   }
 
   /** To be called for each call of a client or a peer. */

@@ -15,7 +15,10 @@ import { Permits } from "./permits.ts";
 const NEWEST = 1 / 16;
 /** After this time without requests, other work need not give way to them. */
 const QUIET_MS = 1_000;
-/** For this time after something was busy, the permits grow no faster than the replicas can report their load. */
+/**
+ * For this time after a peer was busy, the permits grow no faster than the replicas can report their load. A node that
+ * is about as busy itself needs no such caution, because its own queues stop the growth in time.
+ */
 const CAUTION_MS = 4 * TRAFFIC.gate.workMs;
 /**
  * Limits of the time after which a refused client should try again. A client that knows credits sends nothing of the
@@ -115,6 +118,8 @@ export class OverloadGate {
   #leastCredits = UNLIMITED;
   /** The average time of recent requests, from their begin to their end. */
   #tookMs = 0;
+  /** When a queue of this node itself last stood. */
+  #ownBusyMs = Number.NEGATIVE_INFINITY;
   #requests = 0;
   #bytes = 0;
   readonly #keyRequests = new Uint32Array(KEY_SLOTS);
@@ -293,7 +298,9 @@ export class OverloadGate {
   #tick(sinceLastMs: number, monotonicMs: number): void {
     const busy = this.#load.busy(this.#isFar);
     this.#isTicking = true;
-    const wasBusy = monotonicMs < this.#busyMs + CAUTION_MS;
+    if (busy?.isOwn) this.#ownBusyMs = monotonicMs;
+    const cautionFromMs = monotonicMs - CAUTION_MS;
+    const wasBusy = this.#busyMs > cautionFromMs && this.#ownBusyMs <= cautionFromMs;
     this.#permits.tick(sinceLastMs, busy?.queueMs ?? 0, wasBusy ? this.#tookMs : 0);
     if (busy !== undefined) this.#noteBusy(busy, monotonicMs);
     this.#beginWaiting(monotonicMs);

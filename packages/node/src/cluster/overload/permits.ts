@@ -35,7 +35,7 @@ export function permitsFor(rows: number, bytes: number): number {
  * `permitsMin`, which keeps frames and commits efficient. It falls further only if even that makes long queues.
  *
  * In an overload, a calm tick may only mean that the replicas have not yet reported the latest work. Their report takes
- * about as long as a request. So soon after something was busy, the limit at most doubles in that time. Pure.
+ * about as long as a request. So soon after a peer was busy, the limit at most doubles in that time. Pure.
  */
 export class Permits {
   #limit = permitsMin;

@@ -6,6 +6,8 @@ export interface Busy {
   /** For operators, such as "the event loop of n1". */
   readonly what: string;
   readonly queueMs: number;
+  /** The queue is at this node, which therefore hears of it at once. */
+  readonly isOwn?: true;
 }
 
 interface LoadedPeer {

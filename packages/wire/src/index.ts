@@ -34,6 +34,7 @@ export {
   weighClientCall,
   weighClientReply,
   weighCommit,
+  weighEntry,
   weighPage,
   weighPeerCall,
   weighPeerReply,

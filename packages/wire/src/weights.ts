@@ -5,6 +5,7 @@ import type {
   CommitKey,
   GetRangeResponse,
   PutRequest,
+  RangeEntry,
 } from "./gen/coterie/v1/kv_pb.ts";
 import type { PeerCall, PeerReply } from "./gen/coterie/v1/replica_pb.ts";
 
@@ -65,6 +66,12 @@ export function weighClientReply({ body }: ClientReply): number {
       return SMALL + valuesOf(body.value.siblings);
     case "getRange":
       return weighPage(body.value);
+    case "list":
+    case "queryIndex":
+      return body.value.matches.reduce(
+        (sum, { group, entry }) => sum + group.length + weighEntry(entry!),
+        SMALL,
+      );
     default:
       return SMALL + weighFields(body.value);
   }
@@ -92,10 +99,11 @@ export function weighCommit(keys: readonly CommitKey[]): number {
 }
 
 export function weighPage({ entries }: Pick<GetRangeResponse, "entries">): number {
-  return entries.reduce(
-    (sum, { key, context, siblings }) => sum + key.length + context.length + valuesOf(siblings),
-    SMALL,
-  );
+  return entries.reduce((sum, entry) => sum + weighEntry(entry), SMALL);
+}
+
+export function weighEntry({ key, context, siblings }: RangeEntry): number {
+  return key.length + context.length + valuesOf(siblings);
 }
 
 export function weighChanges(changes: readonly Change[]): number {

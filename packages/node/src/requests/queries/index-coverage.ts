@@ -14,6 +14,8 @@ export interface Coverage {
   readonly needs: readonly Need[];
   /** One need for each set of primaries. */
   readonly distinctNeeds: readonly Need[];
+  /** For each partition, the primaries of all its needs. Partitions with the same ones share the list. */
+  readonly primariesOf: readonly (readonly NodeId[])[];
   /** Each node of the needs, with the partitions for which it is asked. */
   readonly partitionsOf: ReadonlyMap<NodeId, number[]>;
 }
@@ -31,7 +33,12 @@ export function coverageOf(ring: RingView, n: number, r: number | undefined): Co
 function cover(ring: RingView, n: number, r: number | undefined): Coverage {
   const needs: Need[] = [];
   const partitionsOf = new Map<NodeId, number[]>();
+  const primariesOf: NodeId[][] = [];
+  const lists = new Map<string, NodeId[]>();
   for (let partition = 0; partition < ring.record.partitions; partition++) {
+    const all = ring.readGroups(partition, n).flat().sort();
+    if (!lists.has(all.join())) lists.set(all.join(), all);
+    primariesOf.push(lists.get(all.join())!);
     for (const group of ring.readGroups(partition, n)) {
       needs.push({ partition, primaries: [...group], required: r ?? majorityOf(group, n) });
       for (const node of group) {
@@ -41,5 +48,5 @@ function cover(ring: RingView, n: number, r: number | undefined): Coverage {
     }
   }
   const bySet = new Map(needs.map((need) => [need.primaries.toSorted().join(), need]));
-  return { needs, distinctNeeds: [...bySet.values()], partitionsOf };
+  return { needs, distinctNeeds: [...bySet.values()], primariesOf, partitionsOf };
 }

@@ -74,7 +74,7 @@ export class IndexStep {
   readonly #tellers: (NodeId | undefined)[] = [];
   /** The owners whose answers are among the last entries. Later answers do not change those. */
   #heard: readonly NodeId[] = [];
-  readonly #counted = new Map<number, readonly NodeId[]>();
+  readonly #counted = new Map<number | readonly NodeId[], readonly NodeId[]>();
 
   /** `ring` is the view of the regions that count. */
   constructor(parts: IndexStepParts, read: IndexRead, ring: RingView) {
@@ -138,13 +138,14 @@ export class IndexStep {
    * up to the bound has no value there.
    */
   countedFor(partition: number): readonly NodeId[] {
-    const counted =
-      this.#counted.get(partition) ??
-      this.#ring
-        .readGroups(partition, this.#read.n)
-        .flat()
-        .filter((node) => this.#heard.includes(node) && this.#counts(node, partition));
-    this.#counted.set(partition, counted);
+    const primaries = this.#coverage.primariesOf[partition]!;
+    const alike = this.#needs === this.#coverage.distinctNeeds ? primaries : partition;
+    let counted = this.#counted.get(alike);
+    if (counted !== undefined) return counted;
+    counted = primaries.filter(
+      (node) => this.#heard.includes(node) && this.#counts(node, partition),
+    );
+    this.#counted.set(alike, counted);
     return counted;
   }
 

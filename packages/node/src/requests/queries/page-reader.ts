@@ -25,6 +25,7 @@ import {
   RangeEntrySchema,
   ReceiptSchema,
   Regions,
+  weighEntry,
 } from "@coterie/wire";
 import type { NamedIndex } from "../../cluster/buckets/index-definitions.ts";
 import type { Core } from "../../cluster/core/core.ts";
@@ -318,11 +319,6 @@ export function matchOf(
 }
 
 /** About what a key takes in an answer. */
-export function bytesOf({ rowKey }: NamedRow, { context, siblings }: KeyRead): number {
-  return siblings.reduce(
-    (sum, { value }) => sum + SIBLING_BYTES + value.length,
-    rowKey.length + context.length,
-  );
+export function bytesOf({ group = NOTHING }: NamedRow, read: KeyRead): number {
+  return group.length + weighEntry(read);
 }
-
-const SIBLING_BYTES = 64;

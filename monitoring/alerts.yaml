@@ -67,7 +67,7 @@ groups:
       # Without the requests that were wrong in themselves, and those whose condition or bookmark was not met.
       - alert: CoterieRequestsFail
         expr: |
-          sum by (job, namespace) (rate(coterie_request_duration_seconds_count{result!~"ok|invalid|forbidden|bucket_.*|wrong_cluster|version_mismatch|fenced|behind"}[5m]))
+          sum by (job, namespace) (rate(coterie_request_duration_seconds_count{result!~"ok|invalid|forbidden|bucket_.*|wrong_cluster|version_mismatch|fenced|out_of_range|behind"}[5m]))
             / sum by (job, namespace) (rate(coterie_request_duration_seconds_count[5m])) > 0.01
         for: 5m
         labels: { severity: critical }

@@ -435,6 +435,16 @@ export const SDK_CASES: Readonly<Record<string, Case>> = {
     (bucket, key, value) => bucket.put(key, value, { ifVersion: 0 }),
     same,
   ),
+  "LinearizableBucket.increment": onKey(
+    (store) => store.bucket<number>("exact", { mode: "linearizable" }),
+    (bucket, key) => bucket.increment(key, 2, { max: 9 }),
+    () => "2",
+  ),
+  "RawBucket.increment": onKey(
+    (store) => store.rawBucket("exact"),
+    (bucket, key) => bucket.increment(key, 2),
+    () => "2",
+  ),
   "LinearizableBucket.update": onKey(
     exact,
     (bucket, key, value) => bucket.update(key, (was) => was + value),

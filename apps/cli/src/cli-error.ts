@@ -26,6 +26,7 @@ export type ErrorCode =
   | "version_mismatch"
   | "behind"
   | "fenced"
+  | "out_of_range"
   | "cursor_expired"
   | "locked"
   | "siblings"
@@ -53,6 +54,7 @@ const exits: Readonly<Record<ErrorCode, number>> = {
   overloaded: ExitCode.failed,
   version_mismatch: ExitCode.failed,
   fenced: ExitCode.failed,
+  out_of_range: ExitCode.failed,
   locked: ExitCode.failed,
   siblings: ExitCode.failed,
   handler_failed: ExitCode.failed,

@@ -83,7 +83,7 @@ const data: readonly CommandEntry[] = [
   },
   {
     name: "incr",
-    summary: "add to a counter",
+    summary: "add to a counter, or to a linearizable number",
     load: () => import("./keys/incr-command.ts"),
   },
   {

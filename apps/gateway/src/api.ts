@@ -8,6 +8,7 @@ import {
 } from "./endpoints/buckets.ts";
 import { disableFeed, enableFeed, feedCursor, readFeed, watch } from "./endpoints/changes.ts";
 import { changeKey } from "./endpoints/data-types.ts";
+import { incrementKey } from "./endpoints/increments.ts";
 import { addIndex, dropIndex, queryIndex } from "./endpoints/indexes.ts";
 import { deleteKey, getKey, putKey, touchKey } from "./endpoints/keys.ts";
 import { listKeys } from "./endpoints/listings.ts";
@@ -27,6 +28,7 @@ export const API: readonly Endpoint[] = [
     path: "/v1/buckets/{bucket}/key",
   })),
   ...[touchKey, listKeys, readMany, writeMany, clearKeys, commit],
+  incrementKey,
   ...[queryIndex, addIndex, dropIndex],
   ...[watch, readFeed, feedCursor, enableFeed, disableFeed],
   ...[takeLock, renewLock, releaseLock, getLock],

@@ -31,7 +31,7 @@ function name(description: string): z.ZodType<Key> {
 
 export function whole(min: number, max: number, description: string): z.ZodType<number> {
   const error = `must be a whole number from ${min} to ${max}`;
-  const parse = (text: unknown): unknown => (/^\d+$/.test(String(text)) ? Number(text) : text);
+  const parse = (text: unknown): unknown => (/^-?\d+$/.test(String(text)) ? Number(text) : text);
   return z.preprocess(parse, z.int(error).min(min, error).max(max, error)).describe(description);
 }
 

@@ -15,6 +15,8 @@ const STATUSES = {
   MODE_MISMATCH: 409,
   VERSION_MISMATCH: 412,
   FENCED: 409,
+  OUT_OF_RANGE: 409,
+  NOT_A_NUMBER: 409,
   LOCKED: 423,
   LOCK_LOST: 409,
   CURSOR_EXPIRED: 410,
@@ -77,6 +79,10 @@ export const problemSchema = z
       .describe("The keys of a transaction that have changed, as its entries name them."),
     results: z.array(resultSchema).optional().describe("Of a write of many keys, in its order."),
     unsure: z.boolean().optional().describe("Too few primaries have said that the key is absent."),
+    value: z
+      .int()
+      .optional()
+      .describe("Of an increment at its limit: the number that it has found."),
     deleted: z.int().optional().describe("Of a clear: at least so many keys are deleted."),
   })
   .meta({ id: "Problem", description: "An error, as in RFC 9457." });
@@ -121,9 +127,17 @@ export class Problem extends Error {
   }
 
   get json(): string {
-    const { mismatches, results, deleted, unsure } = this.#facts;
+    const { mismatches, results, deleted, unsure, value } = this.#facts;
     const general = { type: "about:blank", title: STATUS_CODES[this.status] };
-    return JSON.stringify({ ...general, ...this.result, mismatches, results, deleted, unsure });
+    return JSON.stringify({
+      ...general,
+      ...this.result,
+      mismatches,
+      results,
+      deleted,
+      unsure,
+      value,
+    });
   }
 
   /** The same problem, with further facts. */
@@ -159,13 +173,13 @@ export function mismatch(version: number | undefined): Problem {
  * other advice. `isRepeatable`: a repeat of this request is the same write.
  */
 export function problemOf(error: CoterieError, isRepeatable: boolean): Problem {
-  const { inDoubt, refusal, retryAfterMs, version, cause } = error;
+  const { inDoubt, refusal, retryAfterMs, version, value, cause } = error;
   const known: Code = OTHER_CODES[error.code as keyof typeof OTHER_CODES] ?? error.code;
   const code = refusal?.code === "BUCKET_UNKNOWN" ? "BUCKET_UNKNOWN" : known;
   if (!inDoubt && code === "VERSION_MISMATCH") return mismatch(version);
   if (!inDoubt && error.code === "ABORTED")
     return new Problem(code, "the timeout is over, or this gateway stops: try again");
-  if (!inDoubt) return new Problem(code, forHttp(error.message), { retryAfterMs, version });
+  if (!inDoubt) return new Problem(code, forHttp(error.message), { retryAfterMs, version, value });
   if (code !== "IN_DOUBT" && !PASSING.includes(code)) {
     const { message } =
       code === "VERSION_MISMATCH"

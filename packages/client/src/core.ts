@@ -71,6 +71,7 @@ export type { Election, ElectionOptions, Leadership } from "./locks/election.ts"
 export type { Lease, LeaseTerm } from "./locks/lease.ts";
 export type { Lock, LockHolder, LockOptions } from "./locks/lock.ts";
 export { mapConcurrently } from "./map-concurrently.ts";
+export type { Incremented } from "./messages/increments.ts";
 export type { VersionedWrite } from "./messages/linearizable-kv-client.ts";
 export type {
   AlterBucketOptions,
@@ -84,6 +85,7 @@ export type {
 export type {
   CallDefaults,
   CallOptions,
+  IncrementOptions,
   Level,
   LinearizableCallOptions,
   LinearizablePutOptions,

@@ -14,6 +14,8 @@ import { shareInstances } from "@coterie/core";
  * - `VERSION_MISMATCH`: the key of a linearizable bucket has another version than `ifVersion`, which is in `version`.
  *   For a transaction, `mismatches` names the keys. Nothing was written.
  * - `FENCED`: the key was written with a higher `fence`, by a later holder or under another lock. Nothing was written.
+ * - `OUT_OF_RANGE`: an increment would pass its `min` or `max`. `value` has the number. Nothing was counted.
+ * - `NOT_A_NUMBER`: the key of an increment has a value that is no whole number. Nothing was counted.
  * - `LOCKED`: somebody else held the lock for as long as the caller wanted to wait.
  * - `LOCK_LOST`: the cluster did not confirm the lock in time, so another one may take it.
  * - `CURSOR_EXPIRED`: the feed no longer has all changes since the cursor. Take a new one, then load the bucket.
@@ -33,6 +35,8 @@ export type ErrorCode =
   | "MODE_MISMATCH"
   | "VERSION_MISMATCH"
   | "FENCED"
+  | "OUT_OF_RANGE"
+  | "NOT_A_NUMBER"
   | "LOCKED"
   | "LOCK_LOST"
   | "CURSOR_EXPIRED"
@@ -57,6 +61,8 @@ export interface NodeRefusal {
   readonly voidBelow?: number;
   /** For a query of an index that is being built: the share that is done, from 0 to 1. */
   readonly builtShare?: number;
+  /** For an increment that would pass its limit: the number that it has found. */
+  readonly value?: number;
 }
 
 /** A key of a transaction whose condition does not hold. */
@@ -114,7 +120,7 @@ export class CoterieError extends Error {
   readonly received: number | undefined;
   /** The time after which another call makes sense, in milliseconds. An overloaded node has asked for it. */
   readonly retryAfterMs: number | undefined;
-  /** The operation id of the write. A retry with this id is the same write. Increments take none. */
+  /** The operation id of the write. A retry with this id is the same write. Counters take none. */
   readonly operationId: string | undefined;
   /** Whether the write may have been carried out. This can also be true for calls that were aborted or closed. */
   readonly inDoubt: boolean;
@@ -124,6 +130,8 @@ export class CoterieError extends Error {
   readonly version: number | undefined;
   /** With `VERSION_MISMATCH` of a transaction: at least one key whose condition does not hold. */
   declare readonly mismatches?: readonly KeyMismatch[];
+  /** With `OUT_OF_RANGE`: the number that the increment has found. */
+  declare readonly value?: number;
   readonly #reason: string | undefined;
 
   constructor(code: ErrorCode, message: string, detail: ErrorDetail = {}) {
@@ -138,6 +146,7 @@ export class CoterieError extends Error {
     this.refusal = detail.refusal;
     this.version = detail.version;
     if (detail.mismatches !== undefined) this.mismatches = detail.mismatches;
+    if (detail.refusal?.value !== undefined) this.value = detail.refusal.value;
     this.#reason = detail.reason;
   }
 

@@ -54,6 +54,8 @@ export {
   type FlagChanges,
   flag,
   type GroupsOptions,
+  type Incremented,
+  type IncrementOptions,
   type Indexes,
   type IndexQuery,
   type Joinable,

@@ -45,6 +45,8 @@ export const LEVEL_OF = {
 
   /** The first key of a transaction notes that it was refused. */
   notedRefusals: 10,
+  /** Linearizable keys take increments, and store their last results. */
+  increments: 10,
   /** Each node that knows this level lists whole buckets. That need not wait until the level is in force. */
   listings: 10,
 } as const;

@@ -1,6 +1,7 @@
 export { type AskQuorumOptions, askQuorum, type QuorumAnswers } from "./ask-quorum.ts";
 export type { Bucket } from "./bucket.ts";
 export { Coordinator, type CoordinatorCounts, type CoordinatorOptions } from "./coordinator.ts";
+export type { Increment } from "./linearizable/increment.ts";
 export {
   LinearizableCoordinator,
   type LinearizableCoordinatorOptions,

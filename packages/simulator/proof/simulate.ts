@@ -30,6 +30,7 @@ const FEATURES = {
   backup: true,
   indexes: true,
   listings: true,
+  numbers: true,
 };
 
 const PROOFS: Readonly<Record<string, Runs>> = {

@@ -22,6 +22,8 @@ export const FEATURES: readonly Partial<SimulationOptions>[] = [
   { ranges: true, ringChanges: true },
   { feed: true, deletes: true, ringChanges: true },
   { consumers: true, ringChanges: true, operations: 150 },
+  { numbers: true, ringChanges: true, operations: 150 },
+  { numbers: true, regions: true, nodes: 3, operations: 100 },
   { listings: true, deletes: true, ringChanges: true, operations: 150 },
   { listings: true, upgrades: true, operations: 150 },
   { upgrades: true },

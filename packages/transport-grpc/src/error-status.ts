@@ -24,6 +24,8 @@ const statusOf: Record<Code, Status> = {
   [Code.VERSION_MISMATCH]: Status.ABORTED,
   [Code.BEHIND]: Status.UNAVAILABLE,
   [Code.FENCED]: Status.FAILED_PRECONDITION,
+  [Code.OUT_OF_RANGE]: Status.OUT_OF_RANGE,
+  [Code.NOT_A_NUMBER]: Status.FAILED_PRECONDITION,
   [Code.CURSOR_EXPIRED]: Status.FAILED_PRECONDITION,
   [Code.FORBIDDEN]: Status.PERMISSION_DENIED,
 };

@@ -1,4 +1,4 @@
-import type { Command } from "@commander-js/extra-typings";
+import { type Command, Option } from "@commander-js/extra-typings";
 import { wholeNumber } from "../shared/connection/cluster-options.ts";
 import { sharedOptions } from "../shared/input/option-types.ts";
 
@@ -11,9 +11,12 @@ export const addConditionOptions = sharedOptions((command: Command, versionMin: 
       `in a linearizable bucket: only if the key has this version${absent}`,
       wholeNumber(versionMin, Number.MAX_SAFE_INTEGER),
     )
-    .option(
-      "--fence <token>",
-      "in a linearizable bucket: only if no later holder of the lock has written the key (COTERIE_TOKEN)",
-      wholeNumber(1, Number.MAX_SAFE_INTEGER),
-    );
+    .addOption(fenceOption());
 });
+
+export function fenceOption(): Option<"--fence <token>", undefined, undefined, number> {
+  return new Option(
+    "--fence <token>",
+    "in a linearizable bucket: only if no later holder of the lock has written the key (COTERIE_TOKEN)",
+  ).argParser(wholeNumber(1, Number.MAX_SAFE_INTEGER));
+}

@@ -13,18 +13,21 @@ import { ByteReader } from "@coterie/core";
 //
 // A key that transactions have used has the format `WITH_MARKS`, from feature level 5 on. After its first byte come:
 // marks u8 | epoch of the closed ticket, or 0. Before its value stand: [time of that ticket] | [intent] | [commits] |
-// [refusals, from feature level 10 on].
+// [refusals] | [results]. The last two exist from feature level 10 on. A key that lists an increment has this format
+// too. Its results are their count u8, and for each change: flags below 128 | size of the number.
 export const STATE_FORM = {
   FORMAT: 1,
   WITH_MARKS: 2,
   INTENT: 1,
   COMMITS: 2,
   REFUSALS: 4,
+  RESULTS: 8,
   DELETED: 3,
   EXPIRES: 4,
   ID_BYTES: 16,
 } as const;
-const { FORMAT, WITH_MARKS, INTENT, COMMITS, REFUSALS, DELETED, EXPIRES, ID_BYTES } = STATE_FORM;
+const { FORMAT, WITH_MARKS, INTENT, COMMITS, REFUSALS, RESULTS } = STATE_FORM;
+const { DELETED, EXPIRES, ID_BYTES } = STATE_FORM;
 /** The encoding in the flags of a JSON value. */
 const JSON_VALUE = 2;
 /** What an intent does to its key, if it does more than to write it. */
@@ -37,7 +40,7 @@ export interface LinearizableSummary {
   readonly isDeleted: boolean;
   /** In milliseconds since the Unix epoch. */
   readonly expiresAtMs: number | undefined;
-  /** Only if transactions have used the key: whether it has an intent or lists a commit. */
+  /** Only if transactions or increments have used the key: whether it has an intent or lists a commit. */
   readonly isUnfinished?: boolean;
   /** Only then: attempts that it has closed could still commit in this epoch, if the key were dropped. */
   readonly closedIn?: number;
@@ -81,6 +84,7 @@ export function jsonValuesOfState(state: Uint8Array): Uint8Array[] {
   const values = marks & INTENT ? readJsonOfIntent(reader) : [];
   if (marks & COMMITS) skipCommits(reader);
   if (marks & REFUSALS) skipRefusals(reader);
+  if (marks & RESULTS) for (let left = 2 * reader.uint8(); left > 0; left--) reader.varint();
   if ((flags & ~EXPIRES) === JSON_VALUE) values.push(reader.raw(reader.remaining));
   return values;
 }

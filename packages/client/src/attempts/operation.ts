@@ -65,7 +65,12 @@ export interface IdSource {
 const TIE_MS = 2;
 
 /** With these, nodes say that no attempt of the operation was carried out or ever will be. */
-const SETTLING: ReadonlySet<ErrorCode> = new Set(["VERSION_MISMATCH", "FENCED"]);
+const SETTLING: ReadonlySet<ErrorCode> = new Set([
+  "VERSION_MISMATCH",
+  "FENCED",
+  "OUT_OF_RANGE",
+  "NOT_A_NUMBER",
+]);
 /** These say that the write itself is wrong. So was that of any other call with its id. */
 const TRUE_OF_ALL: ReadonlySet<ErrorCode> = new Set([
   "INVALID",

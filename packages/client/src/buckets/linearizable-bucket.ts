@@ -1,6 +1,7 @@
 import type { KeyCallRecord, Sender } from "../attempts/call.ts";
 import { type Operation, withoutOperationId } from "../attempts/operation.ts";
 import { CoterieError, rejecting } from "../coterie-error.ts";
+import { type Incremented, increment } from "../messages/increments.ts";
 import {
   type LinearizableKvClient,
   outrun,
@@ -11,6 +12,7 @@ import { Write } from "../messages/write.ts";
 import type { BucketDefinition, BucketOptions } from "../options/bucket-options.ts";
 import type {
   CallDefaults,
+  IncrementOptions,
   LinearizablePutOptions,
   LinearizableWriteOptions,
 } from "../options/call-options.ts";
@@ -200,6 +202,29 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
     const { bucket, group, linearizableKvClient: keys, codec, writes } = this.#parts;
     const write = keys.beginWrite(bucket, keyInGroup(key, group), options);
     return writes(write.withValue(content && codec.encodePut(content.value, write.key, write)));
+  }
+
+  /**
+   * Adds a whole number to the number of a key, and returns the exact new `value`. An absent key counts as 0. If that
+   * value would be below `min` or above `max`, the call fails with `OUT_OF_RANGE`. After `IN_DOUBT`, call again through
+   * this store with the error's `operationId`: the increment counts once.
+   *
+   * @example
+   * const { value: left } = await stock.increment("apples", -3, { min: 0 });
+   */
+  increment(
+    this: LinearizableBucket<number>,
+    key: Key,
+    by = 1,
+    options: IncrementOptions = {},
+    ...surplus: []
+  ): Promise<Incremented> {
+    return rejecting(() => {
+      const { gate, group, codec } = this.#parts;
+      const taken = gate.take("increment", options, surplus);
+      codec.requirePlainJson();
+      return increment(this.#parts, keyInGroup(key, group), by, taken);
+    });
   }
 
   /**

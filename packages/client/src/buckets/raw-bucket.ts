@@ -1,11 +1,17 @@
 import { BucketMode } from "@coterie/wire";
 import { CoterieError } from "../coterie-error.ts";
 import { modeName } from "../definitions/bucket-guard.ts";
+import { type Incremented, increment } from "../messages/increments.ts";
 import { contextOf } from "../messages/key-messages.ts";
 import type { LinearizableKvClient } from "../messages/linearizable-kv-client.ts";
 import { Write } from "../messages/write.ts";
 import type { BucketModeName } from "../options/bucket-options.ts";
-import type { PutOptions, TouchOptions, WriteOptions } from "../options/call-options.ts";
+import type {
+  IncrementOptions,
+  PutOptions,
+  TouchOptions,
+  WriteOptions,
+} from "../options/call-options.ts";
 import { checkConditions } from "../options/option-checks.ts";
 import type { LiveKey } from "../ranges/live-keys.ts";
 import type { Basis, Seen, Written } from "../result.ts";
@@ -161,6 +167,12 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
     const call = kvClient.sender.begin(this.name, this.#ownKey(key), gate.take("touch", options));
     const touch = () => kvClient.touch(call);
     return order()?.take(call.name, touch, call.left()) ?? touch();
+  }
+
+  /** Adds to the number of a key, if the bucket is linearizable. See `LinearizableBucket.increment`. */
+  async increment(key: Key, by = 1, options: IncrementOptions = {}): Promise<Incremented> {
+    const taken = this.#parts.gate.take("increment", options);
+    return increment(this.#parts, this.#ownKey(key), by, taken);
   }
 
   /** A put, or without `value` a delete. */

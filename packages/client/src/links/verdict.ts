@@ -115,6 +115,7 @@ export function judgeFailure(failure: Failure, writes: boolean): Unfinished {
     ...(failure.cannotTell && { cannotTell: true }),
     ...(failure.voidBelow !== undefined && { voidBelow: failure.voidBelow }),
     ...(failure.builtShare !== undefined && { builtShare: failure.builtShare }),
+    ...(failure.value !== undefined && { value: failure.value }),
     ...(failure.mismatches.length > 0 && { mismatches: failure.mismatches }),
   };
   const final = { type: "final", detail, refusal } as const;
@@ -163,6 +164,10 @@ export function judgeFailure(failure: Failure, writes: boolean): Unfinished {
       return { ...final, code: "BEHIND" };
     case Error_Code.FENCED:
       return { ...final, code: "FENCED", version: failure.version, endsDoubt: true };
+    case Error_Code.OUT_OF_RANGE:
+      return { ...final, code: "OUT_OF_RANGE", endsDoubt: true };
+    case Error_Code.NOT_A_NUMBER:
+      return { ...final, code: "NOT_A_NUMBER", endsDoubt: true };
     case Error_Code.INVALID:
     case Error_Code.BUCKET_UNKNOWN:
       return { ...final, code: "INVALID" };

@@ -1,5 +1,5 @@
 import { backoffMs, fraction } from "@coterie/core";
-import type { ClientReply, GetResponse } from "@coterie/wire";
+import type { ClientReply, GetResponse, PutRequest } from "@coterie/wire";
 import { POLICY } from "../attempts/attempts.ts";
 import type { KeyCallRecord, Sender } from "../attempts/call.ts";
 import { NOTHING } from "../attempts/key-fields.ts";
@@ -66,7 +66,7 @@ const FORWARDED_WRITES = 8;
  */
 export class LinearizableKvClient {
   readonly sender: RequestSender;
-  readonly #view: ClusterView;
+  readonly view: ClusterView;
   readonly #keepsLock: boolean;
   /** By the name of the key. */
   readonly #versions: Recent<Known>;
@@ -75,7 +75,7 @@ export class LinearizableKvClient {
   /** With `keepsLock`, these calls are sent however many others are under way. */
   constructor(sender: RequestSender, view: ClusterView, keepsLock = false) {
     this.sender = sender;
-    this.#view = view;
+    this.view = view;
     this.#keepsLock = keepsLock;
     this.#versions = new Recent(sender.tableSize);
   }
@@ -132,7 +132,7 @@ export class LinearizableKvClient {
    * that it has not applied it. But an id of the caller has no date, and keys of earlier releases have noted none.
    */
   needsRead(operation: Operation, name: string): boolean {
-    return !operation.isDated || (this.#view.floor.isOld && !this.hasSeen(name));
+    return !operation.isDated || (this.view.floor.isOld && !this.hasSeen(name));
   }
 
   hasSeen(name: string): boolean {
@@ -142,7 +142,7 @@ export class LinearizableKvClient {
   noteVersion(name: string, version: number, exact: number): Known {
     const known = { version, exact };
     this.#versions.keep(name, known);
-    this.#view.floor.raise(exact);
+    this.view.floor.raise(exact);
     return known;
   }
 
@@ -164,7 +164,7 @@ export class LinearizableKvClient {
       // A reader that may not create the bucket can come before it.
       accepts: (body) =>
         hasVersion(body) ||
-        (hasNoBucket(body) && this.#view.generationOf(call.bucket).mode === undefined),
+        (hasNoBucket(body) && this.view.generationOf(call.bucket).mode === undefined),
       message: (leftMs) => getMessage(call.fields, call.options, leftMs, []),
       read: (answer) => {
         const { version = 0, lastVersion = 0 } = answer;
@@ -182,7 +182,7 @@ export class LinearizableKvClient {
   async send(write: Write): Promise<VersionedWrite> {
     const { operation, value } = write;
     const { ifVersion } = write.options;
-    const { floor } = this.#view;
+    const { floor } = this.view;
     let now = this.sender.now();
     const content = value && contentOf(value, write.options, now);
     const asked = `${ifVersion}`;
@@ -196,7 +196,7 @@ export class LinearizableKvClient {
     let mayNameFloor = floor.isTaken;
     for (let outruns = 0; ; outruns++) {
       if (conditions === undefined) {
-        const sinceEpoch = this.#view.topology.epoch;
+        const sinceEpoch = this.view.topology.epoch;
         const isChosen = ifVersion === undefined ? outruns < OUTRUNS_MAX : ifVersion === 0;
         const namesVersion =
           isChosen && (!mayNameFloor || (outruns === 0 && this.needsRead(operation, write.name)));
@@ -259,11 +259,11 @@ export class LinearizableKvClient {
   #attempt(
     write: Write,
     content: Content | undefined,
-    { versions: [ifVersion], sinceEpoch, sinceVersion, order }: Conditions,
+    conditions: Conditions,
     now: Now,
   ): Promise<VersionedWrite> {
-    const { floor } = this.#view;
-    const { fence } = write.options;
+    const { versions, sinceVersion } = conditions;
+    const { floor } = this.view;
     const { operation } = write;
     const { mayBeDone } = operation;
     const operationId = operation.bytesAt(now);
@@ -271,20 +271,14 @@ export class LinearizableKvClient {
     return this.sender.perform({
       call: write,
       kind: content ? "put" : "delete",
-      policy: ifVersion || sinceVersion !== undefined ? POLICY.exactWrite : POLICY.serialWrite,
+      policy: versions[0] || sinceVersion !== undefined ? POLICY.exactWrite : POLICY.serialWrite,
       operation,
       keepsLock: this.#keepsLock,
       prefersFirstPrimary: this.goesDirect(),
       accepts: hasVersion,
       message: (leftMs, again) => {
         const message = writeMessage(write.fields, fields, leftMs, again || mayBeDone);
-        // Optional fields of a message are left out, not undefined.
-        if (ifVersion !== undefined) message.ifVersion = ifVersion;
-        if (sinceEpoch !== undefined) message.sinceEpoch = sinceEpoch;
-        if (sinceVersion !== undefined) message.sinceVersion = sinceVersion;
-        if (order !== undefined) message.knownVersion = order.knownVersion;
-        if (order?.voidBelow !== undefined) message.voidBelow = order.voidBelow;
-        if (fence !== undefined) message.fence = fence;
+        nameConditions(message, conditions, write.options.fence);
         return message;
       },
       onError: ({ version, refusal }) => {
@@ -304,6 +298,20 @@ export class LinearizableKvClient {
       },
     });
   }
+}
+
+/** Adds the conditions to the message of a write. Its optional fields are left out, not undefined. */
+export function nameConditions(
+  message: Partial<Omit<PutRequest, "$typeName">>,
+  { versions: [ifVersion], sinceEpoch, sinceVersion, order }: Conditions,
+  fence: number | undefined,
+): void {
+  if (ifVersion !== undefined) message.ifVersion = ifVersion;
+  if (sinceEpoch !== undefined) message.sinceEpoch = sinceEpoch;
+  if (sinceVersion !== undefined) message.sinceVersion = sinceVersion;
+  if (order !== undefined) message.knownVersion = order.knownVersion;
+  if (order?.voidBelow !== undefined) message.voidBelow = order.voidBelow;
+  if (fence !== undefined) message.fence = fence;
 }
 
 /**

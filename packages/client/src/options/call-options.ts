@@ -122,3 +122,20 @@ export interface LinearizablePutOptions extends LinearizableWriteOptions {
   /** How long the value lives in milliseconds. It cannot be used together with `expiresAtMs`. */
   readonly ttlMs?: number | undefined;
 }
+
+export interface IncrementOptions extends Omit<LinearizableWriteOptions, "ifVersion"> {
+  /** If the new number would be below this one, the call fails with `OUT_OF_RANGE`. */
+  readonly min?: number | undefined;
+  /** If the new number would be above this one, the call fails with `OUT_OF_RANGE`. */
+  readonly max?: number | undefined;
+  /**
+   * Counts in fixed windows of so many milliseconds: a number without an expiry expires at the next multiple of it.
+   * An increment never changes an expiry that the number has.
+   */
+  readonly ttlMs?: number | undefined;
+  /**
+   * With an `operationId` of your own, lets any process repeat the call: a recent version of the key, the same in all
+   * repeats. If the key has changed too often since that version, the call is in doubt and counts nothing.
+   */
+  readonly sinceVersion?: number | undefined;
+}

@@ -2,6 +2,7 @@ import { TIMEOUT_MS_MAX } from "@coterie/peer-session";
 import { CoterieError } from "../coterie-error.ts";
 import type { Merge } from "./bucket-options.ts";
 import type {
+  IncrementOptions,
   LinearizablePutOptions,
   PutOptions,
   ReadOptions,
@@ -79,6 +80,19 @@ export function checkConditions(options: LinearizablePutOptions): void {
     if (value === undefined) continue;
     refuse(name, value, "left out: in a linearizable bucket, each call needs a majority");
   }
+}
+
+/** Checks the numbers of an increment. Throws like `checkCallOptions`. */
+export function checkIncrement(by: number, options: IncrementOptions): void {
+  const safe = Number.MAX_SAFE_INTEGER;
+  const { min = -safe, max = safe, sinceVersion } = options;
+  checkCount("by", by, -safe, safe);
+  checkCount("min", min, -safe, safe);
+  checkCount("max", max, min, safe);
+  if (sinceVersion === undefined) return;
+  checkCount("sinceVersion", sinceVersion, 0, safe);
+  if (options.operationId === undefined)
+    refuse("sinceVersion", sinceVersion, "left out where no operationId is given");
 }
 
 /** Checks how a linearizable bucket is opened. Throws like `checkCallOptions`. */

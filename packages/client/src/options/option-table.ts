@@ -15,6 +15,16 @@ const WRITE = [...LIMITS, "level", "strict", "regions", "w", ...REPEAT, "bookmar
 const EXPIRY = ["ttlMs", "expiresAtMs"];
 const TOUCH = [...EXPIRY, ...LIMITS, "level", "strict", "regions", "w", "bookmark"];
 const CONDITIONS = ["ifVersion", "fence"];
+const INCREMENT = [
+  ...LIMITS,
+  "min",
+  "max",
+  "ttlMs",
+  "fence",
+  ...REPEAT,
+  "sinceVersion",
+  "bookmark",
+];
 const NOT_IN_BASIS = [...EXPIRY, ...CONDITIONS, "bookmark"];
 const BOUNDS = ["from", "to"];
 const SELECTED = [...BOUNDS, "prefix", "groupPrefix", "after", "afterGroup"];
@@ -113,6 +123,7 @@ export const OPTION_TABLE = {
     put: [...LIMITS, ...REPEAT, ...CONDITIONS, ...EXPIRY, "bookmark"],
     delete: [...LIMITS, ...REPEAT, ...CONDITIONS, "bookmark"],
     update: [...LIMITS, "operationId", "fence", ...EXPIRY, "keepExpiry", "bookmark"],
+    increment: INCREMENT,
   },
   // `RawBucket` refuses those that do not fit the mode which the bucket turns out to have.
   raw: {
@@ -123,6 +134,7 @@ export const OPTION_TABLE = {
     put: [...WRITE, ...CONDITIONS, ...EXPIRY],
     delete: [...WRITE, ...CONDITIONS],
     touch: TOUCH,
+    increment: INCREMENT,
     ...ATOMIC,
   },
   store: {

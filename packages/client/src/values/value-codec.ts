@@ -52,6 +52,16 @@ export class ValueCodec<T> {
     return this.#schema !== undefined;
   }
 
+  /** Throws if a node cannot make the values of this bucket, as it does for an increment. */
+  requirePlainJson(): void {
+    if (this.#encoding !== "json")
+      throw this.#invalid(`is opened as ${this.#encoding}, and an increment writes JSON`);
+    if (this.#schema !== undefined)
+      throw this.#invalid(
+        "is opened with a schema, which a node cannot check: open it without one for increments, and pass min and max",
+      );
+  }
+
   /** Waits for a result that the schema has to check, within the limits of its call. A schema may hang. */
   inTime<R>(result: R | Promise<R>, left: () => CallLimits): R | Promise<R> {
     if (this.#schema === undefined || this.#waits === undefined || !isPromise(result))

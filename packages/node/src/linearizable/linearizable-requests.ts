@@ -1,7 +1,8 @@
-import { type NodeId, type Random, randomBytes, toHex } from "@coterie/core";
+import { LEVEL_OF, type NodeId, type Random, randomBytes, toHex } from "@coterie/core";
 import { ALL_REGIONS } from "@coterie/hash-ring/internal";
 import type {
   ChangeOutcome,
+  Increment,
   LinearizableContent,
   LinearizableCoordinator,
   LinearizableKey,
@@ -15,17 +16,11 @@ import {
   visibleVersion,
 } from "@coterie/quorum/internal";
 import { homeRingOf } from "@coterie/shard-engine";
-import {
-  type DeleteRequest,
-  Error_Code,
-  type GetResponse,
-  type PutRequest,
-  Regions,
-  WriteEffect,
-} from "@coterie/wire";
+import { Error_Code, type GetResponse, type PutRequest, Regions, WriteEffect } from "@coterie/wire";
 import { askCoordinators, type ForwardingParts } from "../cluster/forwarding/ask-coordinators.ts";
 import type { ClockCheck } from "../cluster/peers/clock-check.ts";
 import type { Cluster } from "../cluster/peers/cluster.ts";
+import { featureLevelOf } from "../cluster/peers/feature-levels.ts";
 import type { Peers } from "../cluster/peers/peers.ts";
 import { siblingOf } from "../local/wire/content.ts";
 import {
@@ -76,6 +71,19 @@ type Attempt<Kind extends RequestKind> = (
   answer: (answer: AnswerOf<Kind> | Failure) => void,
 ) => void;
 
+/** The fields that puts, deletes and increments share. */
+type ChangeRequest = Pick<
+  PutRequest,
+  | "operationId"
+  | "retry"
+  | "ifVersion"
+  | "fence"
+  | `${"since" | "known"}Version`
+  | "sinceEpoch"
+  | "voidBelow"
+>;
+type Changed = Extract<ChangeOutcome, { type: "ok" }>;
+
 const NOTHING = new Uint8Array(0);
 
 /**
@@ -96,6 +104,8 @@ const MEANINGS: Readonly<Record<Error_Code, "final" | "passing" | "other">> = {
   [Error_Code.NOT_PRIMARY]: "other",
   [Error_Code.VERSION_MISMATCH]: "final",
   [Error_Code.FENCED]: "final",
+  [Error_Code.OUT_OF_RANGE]: "final",
+  [Error_Code.NOT_A_NUMBER]: "final",
   [Error_Code.BEHIND]: "final",
   [Error_Code.CURSOR_EXPIRED]: "final",
   [Error_Code.FORBIDDEN]: "final",
@@ -159,16 +169,56 @@ export class LinearizableRequests {
     key: LinearizableKey,
     value: Omit<LinearizableContent, "writtenAtMs"> | undefined,
   ): void {
-    const { cluster, random, clock, clockCheck, linearizableCoordinator, intents } = this.#parts;
-    const { message, deadlineMs } = request;
-    if (message.regions === Regions.EACH && cluster.ring.regions.length > 1) {
+    const { message } = request;
+    if (message.regions === Regions.EACH && this.#parts.cluster.ring.regions.length > 1) {
       const why = `bucket "${message.bucket}" is linearizable, so a write has one majority, and no quorum in each region: leave that option out. To outlast the loss of one of three regions, use a bucket with the home "all"`;
       return void request.finish(failure(Error_Code.INVALID, why));
     }
+    this.#change(request, key, value, undefined, ({ version, effect, receipt }, { retry }) => {
+      const written: WriteResponse<typeof $typeName> = {
+        $typeName,
+        context: NOTHING,
+        receipt: receiptToWire(receipt),
+        attemptedAgain: retry,
+        effect: effect === "written" ? WriteEffect.WRITTEN : WriteEffect.UNCHANGED,
+        version,
+      };
+      return written as AnswerOf<Kind>;
+    });
+  }
+
+  increment(
+    request: LinearizableRequest<"increment">,
+    key: LinearizableKey,
+    terms: Increment,
+  ): void {
+    // A node that has forwarded the request knows that the level is in force.
+    const level = featureLevelOf(this.#parts.cluster.ring.record);
+    if (!request.forwarded && level < LEVEL_OF.increments) {
+      const why = `an increment of a linearizable key needs feature level ${LEVEL_OF.increments}, and the cluster has ${level}: upgrade all nodes, and run "coterie upgrade finalize"`;
+      return void request.finish(failure(Error_Code.INVALID, why));
+    }
+    this.#change(request, key, undefined, terms, ({ value, version, receipt }) => ({
+      $typeName: "coterie.v1.IncrementResponse",
+      value: value!,
+      version,
+      receipt: receiptToWire(receipt),
+    }));
+  }
+
+  #change<Kind extends "put" | "delete" | "increment">(
+    request: LinearizableRequest<Kind>,
+    key: LinearizableKey,
+    value: Omit<LinearizableContent, "writtenAtMs"> | undefined,
+    increment: Increment | undefined,
+    answerOf: (changed: Changed, attempt: ChangeRequest) => AnswerOf<Kind>,
+  ): void {
+    const { cluster, random, clock, clockCheck, linearizableCoordinator, intents } = this.#parts;
+    const { message, deadlineMs } = request;
     // All attempts of the write have the same id and epoch.
     if (!message.retry) message.sinceEpoch ??= cluster.ring.record.epoch;
     if (message.operationId.length === 0) message.operationId = randomBytes(random, 16);
-    this.#atCoordinator(request, key, (attempt, answer) => {
+    this.#atCoordinator(request, key, (attempt: ChangeRequest, answer) => {
       const change = {
         operationId: toHex(attempt.operationId),
         retry: attempt.retry,
@@ -184,9 +234,14 @@ export class LinearizableRequests {
           writtenAtMs: clock.nowMs(),
           expiresAtMs: value.expiresAtMs,
         },
+        increment,
       };
       const answerWith = (outcome: ChangeOutcome): void =>
-        answer(answerToWrite($typeName, attempt, outcome) as AnswerOf<Kind> | Failure);
+        answer(
+          outcome.type === "ok"
+            ? answerOf(outcome, attempt)
+            : refusalOf(outcome, attempt, increment),
+        );
       linearizableCoordinator.beginChange(key, change, deadlineMs, (outcome) => {
         if (outcome.type !== "failed" || outcome.blockedBy === undefined)
           return answerWith(outcome);
@@ -306,30 +361,34 @@ function answerToRead(
   return answer;
 }
 
-function answerToWrite<Name extends string>(
-  $typeName: Name,
-  request: PutRequest | DeleteRequest,
-  outcome: ChangeOutcome,
-): WriteResponse<Name> | Failure {
+function refusalOf(
+  outcome: Exclude<ChangeOutcome, Changed>,
+  request: ChangeRequest,
+  increment: Increment | undefined,
+): Failure {
   switch (outcome.type) {
-    case "ok": {
-      const { version, effect, receipt } = outcome;
-      return {
-        $typeName,
-        context: NOTHING,
-        receipt: receiptToWire(receipt),
-        attemptedAgain: request.retry,
-        effect: effect === "written" ? WriteEffect.WRITTEN : WriteEffect.UNCHANGED,
-        version,
-      };
+    case "outOfRange": {
+      const { value } = outcome;
+      const { by, min, max } = increment!;
+      const limit = value + by < min ? `below ${min}` : `above ${max}`;
+      const detail = `the key has the number ${value}, and adding ${by} would leave it ${limit}: nothing was counted`;
+      return failure(Error_Code.OUT_OF_RANGE, detail, { value });
     }
+    case "notANumber":
+      return failure(
+        Error_Code.NOT_A_NUMBER,
+        "the value of the key is text, bytes, or other JSON than a whole number of up to 53 bits: nothing was counted. Delete the key, or put a JSON number",
+      );
     case "versionMismatch": {
       const { version, voidBelow } = outcome;
       const { ifVersion = version, knownVersion, sinceVersion = knownVersion } = request;
       const has = version === 0 ? "the key is absent" : `the key has version ${version}`;
+      const advice = increment
+        ? `Name the floor ${voidBelow}`
+        : "Read it, and write with its version";
       const detail =
         ifVersion === version
-          ? `the key takes no write with the floor ${sinceVersion}, or no longer: nothing was written. Read it, and write with its version`
+          ? `the key takes no write with the floor ${sinceVersion}, or no longer: nothing was written. ${advice}`
           : `${has}, and the write asked for ${ifVersion === 0 ? "an absent one" : `version ${ifVersion}`}: nothing was written. Read it, and decide again`;
       return failure(Error_Code.VERSION_MISMATCH, detail, { version, voidBelow });
     }

@@ -20,7 +20,7 @@ import type { ClusterReplicas } from "../cluster/replicas/cluster-replicas.ts";
 import { TracedReplicas } from "../cluster/replicas/traced-replicas.ts";
 import { type Failure, failure, isFailure } from "../local/wire/failure.ts";
 import { consistencyOf } from "../local/wire/request-checks.ts";
-import type { AnyWrite } from "../local/wire/request-kinds.ts";
+import type { DatedWrite } from "../local/wire/request-kinds.ts";
 import { type WriteResponse, writeResponseOf } from "../local/wire/write-response.ts";
 import { afterRounds, behind, wantedBy } from "./at-least.ts";
 import type { FindTallies } from "./data-types/counter-series.ts";
@@ -39,7 +39,7 @@ export type ClusterTime = Pick<
 export type Content = Pick<WriteRequest, keyof WriteContent | "isUpdate" | "isTouch">;
 
 interface OpenWrite extends RequestTarget, Pick<OpenRequest, "fail"> {
-  readonly message: AnyWrite;
+  readonly message: DatedWrite;
   readonly finish: (failure: Failure) => void;
 }
 
@@ -229,7 +229,7 @@ export class CoordinatorAdapter {
 
 function failureOfWrite(
   outcome: Exclude<WriteOutcome, { type: "ok" }>,
-  { operationId }: AnyWrite,
+  { operationId }: DatedWrite,
 ): Failure {
   if (outcome.type === "failed") return failureOf(outcome);
   if (outcome.type === "invalid")

@@ -2,6 +2,7 @@ import { whyInvalidKeyOrQuorum } from "../local/wire/request-checks.ts";
 import type { RequestKind, RequestOf } from "../local/wire/request-kinds.ts";
 import { deletion } from "./delete.ts";
 import { get } from "./get.ts";
+import { increment } from "./increment.ts";
 import type { KeyOperation } from "./key-operation.ts";
 import { put } from "./put.ts";
 import { range } from "./range.ts";
@@ -15,6 +16,7 @@ export const KEY_OPERATIONS: { readonly [Kind in RequestKind]: KeyOperation<Kind
   delete: deletion,
   getRange: range,
   touch,
+  increment,
   update,
 };
 

@@ -87,7 +87,10 @@ export class RequestPath {
     const contentBytes = operation.bytes?.(message) ?? this.answerSizes.expected(keySlot);
     const bytes = key.length + (group?.length ?? 0) + contentBytes;
     const gate = this.gateFor(message);
-    const level = requestLevelOf("w" in message ? message.w : message.r, message.level);
+    const level =
+      "level" in message
+        ? requestLevelOf("w" in message ? message.w : message.r, message.level)
+        : "default";
     const observed = call.isOwn
       ? undefined
       : observers.begin(operation.name, level, message, call, arrivedMs);
@@ -133,7 +136,7 @@ export class RequestPath {
     };
     // A request that is too large must not pass for load.
     const why = forwarded === undefined ? operation.whyTooLarge?.(message, limits) : undefined;
-    if (operation.writes && forwarded === undefined) this.#date(message as AnyWrite);
+    if ("begunAtMs" in message && forwarded === undefined) this.#date(message);
     if (why !== undefined) finish(failure(Error_Code.INVALID, why));
     else if (admittedUntilMs === undefined) gate.admit(request, arrivedMs);
     else request.begin();

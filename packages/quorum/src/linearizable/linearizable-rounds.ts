@@ -80,6 +80,7 @@ const PHASE_MS = 1_000;
  * The pause after a round that missed its majority. Without it, two coordinators could outvote one another for ever.
  */
 const PAUSE_MS = { first: 5, max: 160 };
+const REFUSALS = new Set<unknown>(["versionMismatch", "fenced", "outOfRange", "notANumber"]);
 /** Approximate size of a remembered state without its value. */
 const STATE_BYTES = 512;
 
@@ -272,7 +273,8 @@ export class LinearizableRounds {
       this.#answer(open, plan, placement, []);
       return "answered";
     }
-    const needsHistory = known === undefined || floors.lowest < (before?.knownAbove ?? 0);
+    const needsHistory =
+      known === undefined || floors.lowest < (before?.knownAbove ?? 0) || open.some(isIncrement);
     const isRefusal = remembered !== undefined && plan.state === before && onlyRefuses(open, plan);
     const confirmed = isRefusal && (await this.#confirm(placement, remembered.ballot, phase));
     if (confirmed) {
@@ -432,9 +434,10 @@ export class LinearizableRounds {
     const effects = new Map<PendingChange | PendingStep, ChangeEffect | StepEffect>();
     const { droppedBefore } = before;
     let state = unlessExpired(before.state, counter, clock);
+    const nowMs = clock.nowMs();
     for (const request of inTime) {
       if (request.kind === "read") continue;
-      if (isUndecidable(request, state, this.#tools.expiryDoubt)) {
+      if (isUndecidable(request, state, this.#tools.expiryDoubt, nowMs)) {
         request.giveUp("unreachable", EXPIRY_UNSURE);
         continue;
       }
@@ -442,7 +445,7 @@ export class LinearizableRounds {
         request.kind === "change" &&
         state !== undefined &&
         histories.lacks(this.#name, epoch, state, request.change);
-      const known = { basedOn: request.basedOn, droppedBefore, newestVersion, isUnlisted };
+      const known = { basedOn: request.basedOn, droppedBefore, newestVersion, isUnlisted, nowMs };
       const applyTo = (present: LinearizableState | undefined): ChangeEffect | StepEffect =>
         request.kind === "change"
           ? applyChange(present, request.change, counter, known)
@@ -554,7 +557,7 @@ function onlyRefuses(open: readonly Pending[], { effects }: Plan): boolean {
   return open.every((request) => {
     if (request.kind === "read") return !request.needsRound;
     const type = effects.get(request)?.type;
-    return isFirstAttempt(request) && (type === "versionMismatch" || type === "fenced");
+    return isFirstAttempt(request) && REFUSALS.has(type);
   });
 }
 
@@ -575,6 +578,11 @@ function floorsOf(open: readonly Pending[]): Record<"lowest" | "highest" | "ofRe
       floors.ofRetries = Math.max(floors.ofRetries, sinceVersion);
   }
   return floors;
+}
+
+/** No read tells whether an increment has counted. So its key always gets a history. */
+function isIncrement(request: Pending): boolean {
+  return request.kind === "change" && request.change.increment !== undefined;
 }
 
 function needsNoRound(request: Pending): request is PendingRead {

@@ -1,7 +1,14 @@
 import { COUNTERS, LINEARIZABLE_RULES } from "@coterie/caspaxos";
 import type { Clock } from "@coterie/core";
-import { dateOfId } from "@coterie/core";
+import { dateOfId, encodeUtf8 } from "@coterie/core";
 import type { ValueEncoding } from "@coterie/versions";
+import {
+  type Increment,
+  type IncrementRefusal,
+  type IncrementResult,
+  resultOf,
+  windowEndMs,
+} from "./increment.ts";
 import type { Attempt, ListedCommit, NotedRefusal, Ticket } from "./transaction-marks.ts";
 
 /** A value as a client wrote it. */
@@ -63,9 +70,11 @@ interface ChangeRecord {
   /** The operation id, whole: clients choose their ids, and many begin alike. */
   readonly operationId: string;
   readonly version: number;
+  /** Of an increment. It is lost when the key is deleted. */
+  readonly result?: IncrementResult;
 }
 
-/** A write or a delete of a client. */
+/** A write, a delete or an increment of a client. */
 export interface LinearizableChange {
   /** 32 hexadecimal digits. All attempts of a request have the same id. */
   readonly operationId: string;
@@ -92,6 +101,8 @@ export interface LinearizableChange {
   readonly fence: number | undefined;
   /** Undefined: the value is deleted. */
   readonly content: LinearizableContent | undefined;
+  /** In place of `content`: the new value follows from the present one. */
+  readonly increment?: Increment | undefined;
 }
 
 /** Why a key cannot be changed as asked. */
@@ -102,14 +113,22 @@ export type Obstacle =
   /** The key has an intent. The change can be repeated when that has gone. */
   | { readonly type: "blocked"; readonly blockedBy: Attempt };
 
+interface Made {
+  readonly version: number;
+  /** The number that an increment has made. */
+  readonly value?: number;
+}
+
 /** What a change does to a state. */
 export type ChangeEffect =
-  | { readonly type: "changed"; readonly version: number; readonly state: LinearizableState }
+  | ({ readonly type: "changed"; readonly state: LinearizableState } & Made)
   /**
    * An earlier attempt was carried out, or there was nothing to delete. `state` is there if only the fence of the key
    * is new. Nobody may write with a lower one from then on.
    */
-  | { readonly type: "unchanged"; readonly version: number; readonly state?: LinearizableState }
+  | ({ readonly type: "unchanged"; readonly state?: LinearizableState } & Made)
+  /** `state` lists the refusal, so that no other attempt counts. */
+  | (IncrementRefusal & { readonly state?: LinearizableState })
   | Obstacle
   /**
    * An earlier attempt may have been carried out. Without `cannotTell`, it may also still be. `state` makes it void.
@@ -149,6 +168,8 @@ export interface Circumstances {
   readonly newestVersion?: number;
   /** A longer memory shows that the change was not applied above its floor: see `KeyHistories`. */
   readonly isUnlisted?: boolean;
+  /** The time at which an increment counts. Values that have expired by then are deleted already. */
+  readonly nowMs?: number;
 }
 
 /** Applies a change to the last chosen state. `counter` is that of the ballot with which the new state is proposed. */
@@ -159,10 +180,11 @@ export function applyChange(
   circumstances: Circumstances = {},
 ): ChangeEffect {
   const { basedOn, droppedBefore = 0, newestVersion = 0 } = circumstances;
-  const { operationId, ifVersion, sinceVersion, knownVersion, fence, content } = change;
+  const { operationId, ifVersion, sinceVersion, knownVersion, fence, content, increment } = change;
   const before = state ?? emptyState(counter, droppedBefore);
   const earlier = versionMadeBy(before, operationId);
-  if (earlier !== undefined) return { type: "unchanged", version: earlier };
+  if (earlier !== undefined)
+    return increment ? repeated(before, earlier) : { type: "unchanged", version: earlier };
   if (sinceVersion === undefined && mayBeRepeated(before, change, basedOn)) {
     // An attempt that names a version can no longer find it, and no other attempt waits if this one is the first.
     if (ifVersion || !change.retry) return { type: "unknown", cannotTell: true };
@@ -172,8 +194,12 @@ export function applyChange(
     sinceVersion === undefined
       ? obstacleTo(before, change, fence)
       : obstacleAbove(sinceVersion, before, change, counter, circumstances);
+  // An increment cannot name a version, so it is told a floor that the key takes.
+  if (increment && obstacle?.type === "versionMismatch")
+    return { ...obstacle, voidBelow: Math.max(obstacle.voidBelow ?? 0, before.version) };
   if (obstacle !== undefined) return obstacle;
   const version = Math.max(nextVersion(before, counter), newestVersion, (sinceVersion ?? 0) + 1);
+  if (increment) return incremented(before, change, increment, version, circumstances);
   if (content !== undefined || before.content !== undefined)
     return { type: "changed", version, state: withChange(before, change, version) };
   // The delete of an absent key is a change too. Otherwise its own late attempt could delete a later value, and an
@@ -182,6 +208,40 @@ export function applyChange(
     return { type: "unchanged", version, state: withChange(before, change, version) };
   const told = { type: "unchanged", version: before.version } as const;
   return fence && fence > before.fence ? { ...told, state: { ...before, fence } } : told;
+}
+
+/**
+ * Applies an increment that nothing keeps from the key. The reason of a refusal can pass, and another attempt would
+ * then count. So if there may be one, the key lists the refusal like a change. Other refusals write nothing.
+ */
+function incremented(
+  before: LinearizableState,
+  change: LinearizableChange,
+  increment: Increment,
+  version: number,
+  { basedOn, nowMs = 0 }: Circumstances,
+): ChangeEffect {
+  const result = resultOf(increment, before.content);
+  if (result.type !== "counted") {
+    if (!change.retry && basedOn === undefined) return result;
+    const noted = { operationId: change.operationId, content: before.content, fence: undefined };
+    return { ...result, state: withChange(before, noted, version, result) };
+  }
+  const content: LinearizableContent = {
+    value: encodeUtf8(`${result.value}`),
+    encoding: "json",
+    writtenAtMs: nowMs,
+    expiresAtMs: before.content?.expiresAtMs ?? windowEndMs(increment, nowMs),
+  };
+  const state = withChange(before, { ...change, content }, version, result);
+  return { type: "changed", version, value: result.value, state };
+}
+
+/** What the repeat of an increment is told, which the key lists with this version. */
+function repeated({ changes }: LinearizableState, version: number): ChangeEffect {
+  const result = changes.find((each) => each.version === version)?.result;
+  if (result === undefined) return { type: "unknown", cannotTell: true };
+  return result.type === "counted" ? { type: "unchanged", version, value: result.value } : result;
 }
 
 /**
@@ -278,8 +338,10 @@ export function withChange(
     voidBelow,
   }: Pick<LinearizableChange, "operationId" | "content" | "fence" | "voidBelow">,
   version: number,
+  result?: IncrementResult,
 ): LinearizableState {
-  const changes = [...before.changes, { operationId, version }];
+  const record = result ? { operationId, version, result } : { operationId, version };
+  const changes = [...before.changes, record];
   // An earlier release leaves one change more in the list, in the place of `unlisted`.
   const dropped = changes.splice(0, changes.length - CHANGES_REMEMBERED);
   const state = {

@@ -2,6 +2,7 @@ import type { Failed, FailureReason } from "../outcomes.ts";
 import type { Receipt } from "../receipt.ts";
 import type { RequestTimers, TimedRequest } from "../request-timers.ts";
 import type { KeyStep, StepResult } from "../transactions/steps.ts";
+import { type IncrementRefusal, windowEndMs } from "./increment.ts";
 import {
   type ChangeEffect,
   type ExpiryDoubt,
@@ -16,10 +17,13 @@ export type ChangeOutcome =
   | {
       readonly type: "ok";
       readonly version: number;
+      /** The number that an increment has made. */
+      readonly value?: number | undefined;
       readonly effect: "written" | "unchanged";
       readonly receipt: Receipt;
     }
   | Extract<ChangeEffect, { readonly type: "versionMismatch" | "fenced" }>
+  | IncrementRefusal
   /** `blockedBy`: a transaction holds the key. The change can be repeated when that is over. */
   | (Failed & { readonly blockedBy?: Attempt })
   | InDoubt;
@@ -177,11 +181,17 @@ export class PendingChange extends PendingWrite<ChangeOutcome> {
   answerWith(effect: ChangeEffect, receipt: Receipt): void {
     switch (effect.type) {
       case "changed":
-        this.answer({ type: "ok", version: effect.version, effect: "written", receipt });
+      case "unchanged": {
+        const { type, version, value } = effect;
+        this.answer({
+          type: "ok",
+          version,
+          value,
+          effect: type === "changed" ? "written" : type,
+          receipt,
+        });
         break;
-      case "unchanged":
-        this.answer({ type: "ok", version: effect.version, effect: "unchanged", receipt });
-        break;
+      }
       case "unknown":
         this.answer({
           type: "inDoubt",
@@ -230,13 +240,21 @@ export class PendingStep extends PendingWrite<StepOutcome> {
 
 export type Pending = PendingRead | PendingChange | PendingStep;
 
-/** Whether the request has a condition on a value that may have expired. No value expires under an intent. */
+/**
+ * Whether the request depends on a value that may have expired, or would count in a window that may be over. No value
+ * expires under an intent.
+ */
 export function isUndecidable(
   request: PendingChange | PendingStep,
   state: LinearizableState | undefined,
   doubt: ExpiryDoubt | undefined,
+  nowMs: number,
 ): boolean {
-  if (state?.intent !== undefined || !mayHaveExpired(state, doubt)) return false;
+  if (state?.intent !== undefined) return false;
   const asked = request.kind === "change" ? request.change : request.step;
-  return "ifVersion" in asked && asked.ifVersion !== undefined;
+  if ("increment" in asked && asked.increment !== undefined) {
+    const endMs = state?.content?.expiresAtMs ?? windowEndMs(asked.increment, nowMs);
+    return endMs !== undefined && doubt?.mayHaveExpired(endMs) === true;
+  }
+  return mayHaveExpired(state, doubt) && "ifVersion" in asked && asked.ifVersion !== undefined;
 }

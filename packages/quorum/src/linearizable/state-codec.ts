@@ -1,6 +1,7 @@
 // The stored form of a linearizable key's state. `STATE_FORM` describes it.
 import { STATE_FORM } from "@coterie/caspaxos";
 import { ByteReader, ByteWriter, CodecError, fromHex, toHex } from "@coterie/core";
+import { readResult, writeResult } from "./increment.ts";
 import type {
   Intent,
   LinearizableContent,
@@ -16,7 +17,8 @@ import {
   writeRefusals,
 } from "./transaction-marks.ts";
 
-const { FORMAT, WITH_MARKS, INTENT, COMMITS, REFUSALS, DELETED, EXPIRES, ID_BYTES } = STATE_FORM;
+const { FORMAT, WITH_MARKS, INTENT, COMMITS, REFUSALS, RESULTS } = STATE_FORM;
+const { DELETED, EXPIRES, ID_BYTES } = STATE_FORM;
 const ENCODINGS = ["bytes", "utf8", "json"] as const;
 /** In place of an id that is none. Such an id is refused long before. */
 const NOT_HEX = new Uint8Array(ID_BYTES);
@@ -33,7 +35,13 @@ export function encodeState(state: LinearizableState): Uint8Array {
   const { content, version, fence, changes, knownAbove, unlisted, intent, closed, commits } = state;
   const { refusals } = state;
   const writer = new ByteWriter(208 + (content?.value.length ?? 0));
-  const marks = (intent ? INTENT : 0) | (commits ? COMMITS : 0) | (refusals ? REFUSALS : 0);
+  // The row of a deleted key must not keep its numbers.
+  const hasResults = content !== undefined && changes.some(({ result }) => result);
+  const marks =
+    (intent ? INTENT : 0) |
+    (commits ? COMMITS : 0) |
+    (refusals ? REFUSALS : 0) |
+    (hasResults ? RESULTS : 0);
   if (marks === 0 && closed === undefined) writer.uint8(FORMAT);
   else
     writer
@@ -53,6 +61,10 @@ export function encodeState(state: LinearizableState): Uint8Array {
   if (intent !== undefined) writeIntent(writer, intent);
   if (commits !== undefined) writeCommits(writer, commits);
   if (refusals !== undefined) writeRefusals(writer, refusals);
+  if (hasResults) {
+    writer.uint8(changes.length);
+    for (const { result } of changes) writeResult(writer, result);
+  }
   return writer.raw(content?.value ?? NO_VALUE).finish();
 }
 
@@ -73,7 +85,7 @@ export function decodeState(bytes: Uint8Array): LinearizableState {
   if (format !== FORMAT && format !== WITH_MARKS)
     throw new CodecError(`format ${format} of a linearizable key`);
   const marks = format === FORMAT ? 0 : reader.uint8();
-  if (marks > INTENT + COMMITS + REFUSALS)
+  if (marks > INTENT + COMMITS + REFUSALS + RESULTS)
     throw new CodecError("a linearizable key with unknown marks");
   const epoch = format === FORMAT ? 0 : reader.varint();
   const knownAbove = reader.varint();
@@ -101,6 +113,11 @@ export function decodeState(bytes: Uint8Array): LinearizableState {
   if (marks & INTENT) state.intent = readIntent(reader);
   if (marks & COMMITS) state.commits = readCommits(reader);
   if (marks & REFUSALS) state.refusals = readRefusals(reader);
+  for (let i = 0, count = marks & RESULTS ? reader.uint8() : 0; i < count; i++) {
+    const result = readResult(reader);
+    if (i >= changes.length) throw new CodecError("a linearizable key with too many results");
+    if (result !== undefined) changes[i] = { ...changes[i]!, result };
+  }
   if (content === undefined) reader.end();
   else content.value = reader.raw(reader.remaining);
   return state;

@@ -11,6 +11,7 @@ import { lateCopies } from "./late-copies.ts";
 import { lifecycle } from "./lifecycle/lifecycle.ts";
 import { linearizable } from "./linearizable-clients.ts";
 import { listings } from "./listing-clients.ts";
+import { numbers } from "./numbers.ts";
 import { ranges } from "./range-clients.ts";
 import { sdk } from "./sdk-clients.ts";
 import { transactions } from "./transactions/transactions.ts";
@@ -42,6 +43,7 @@ export const WORKLOADS = {
   crowds,
   lwwUpdates,
   listings,
+  numbers,
 } as const;
 
 type Workloads = typeof WORKLOADS;

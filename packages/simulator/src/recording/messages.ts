@@ -166,6 +166,7 @@ export class MessageReader {
       case "get":
       case "delete":
       case "update":
+      case "increment":
       case "transactionStep":
         return "forward";
       case "linearizableKey":
@@ -193,6 +194,7 @@ function keyOf({ body }: AnyRequest): string | undefined {
     case "get":
     case "delete":
     case "update":
+    case "increment":
       return textOf((body.value.groupedKey ?? body.value).key);
     case "commit":
       return body.value.keys[0] && textOf(body.value.keys[0].key);

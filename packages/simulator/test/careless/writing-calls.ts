@@ -145,6 +145,12 @@ const REMOVED = stageOf(
 const ADDED = stageOf((at) => sets(at).remove(at.key, "item"), has);
 const ENABLED = stageOf((at) => flags(at).disable(at.key), isEnabled);
 
+const numbers = (at: Site) => inGroup(at.store.bucket<number>("exact", { mode: "linearizable" }), at);
+const COUNTED = stageOf(
+  (at) => numbers(at).put(at.key, 0),
+  (at) => numbers(at).transact(async (tx) => (await tx.get(at.key))!),
+);
+
 const ownBucket = (at: Site) => at.store.bucket(at.key, { mode: "lww" });
 const infoOf = async (at: Site) => (await at.store.buckets()).find(({ name }) => name === at.key);
 const hasFeed = (at: Site) =>
@@ -284,6 +290,8 @@ export const WRITING_CALLS: Readonly<Record<string, WritingCall>> = {
     exact(at).put(at.key, CHANGED(), { ...given, ifVersion }),
   ),
   "LinearizableBucket.delete": own(EXACT, (at, given) => exact(at).delete(at.key, given)),
+  "LinearizableBucket.increment": own(COUNTED, (at, given) => numbers(at).increment(at.key, 1, given)),
+  "RawBucket.increment": own(COUNTED, (at, given) => raw("exact", at).increment(at.key, 1, given)),
   "LinearizableBucket.update": {
     stage: EXACT,
     ids: "errors",

@@ -36,6 +36,7 @@ import {
   mutationIn,
   mutationShownBy,
 } from "./mutation.ts";
+import { NUMBER_MUTATIONS } from "./number-mutations.ts";
 import { OLD_DISK_MUTATIONS } from "./old-disk-mutations.ts";
 import { QUERY_MUTATIONS } from "./query-mutations.ts";
 import { RANGE_MUTATIONS } from "./range-mutations.ts";
@@ -541,6 +542,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...CUT_MUTATIONS,
   ...WATCH_MUTATIONS,
   ...LISTING_MUTATIONS,
+  ...NUMBER_MUTATIONS,
   ...BULKHEAD_MUTATIONS,
   ...WINDOW_MUTATIONS,
   ...BULK_MUTATIONS,

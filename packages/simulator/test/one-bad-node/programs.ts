@@ -188,6 +188,7 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
       const group = timed(exact(store).group(key));
       await group.put("k", 1);
       await group.get("k");
+      await group.increment("n");
       await group.update("k", () => 2);
       await group.range();
       await group.delete("k");

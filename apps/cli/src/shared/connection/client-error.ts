@@ -13,6 +13,8 @@ const CODES: Readonly<Record<CoterieError["code"], ErrorCode>> = {
   VERSION_MISMATCH: "version_mismatch",
   BEHIND: "behind",
   FENCED: "fenced",
+  OUT_OF_RANGE: "out_of_range",
+  NOT_A_NUMBER: "invalid",
   CURSOR_EXPIRED: "cursor_expired",
   LOCKED: "locked",
   LOCK_LOST: "internal",
@@ -61,9 +63,10 @@ export function cliErrorOf(
 ): CliError {
   const { code, inDoubt, refusal, required = 0, received, retryAfterMs = 0, operationId } = error;
   const precise = REFUSALS[refusal?.code ?? ""] ?? CODES[code];
-  const { version, mismatches } = error;
+  const { version, value, mismatches } = error;
   const facts = {
     ...(version === undefined ? {} : { version }),
+    ...(value === undefined ? {} : { value }),
     ...(mismatches && { mismatches }),
     ...(required > 0 ? { required, received } : {}),
     ...(retryAfterMs > 0 ? { retryAfterMs } : {}),

@@ -123,6 +123,11 @@ const OPERATIONS: OperationTable = {
     },
   },
   touch: ofKey("touch", () => "write"),
+  increment: {
+    ...ofKey("increment", () => "write"),
+    // Its answer tells the number, and so would its limits.
+    needFirst: (request) => needOfKeys("read", request.bucket, () => [keyOf(request)]),
+  },
   commit: {
     need: ({ bucket, keys }) =>
       needOfKeys(keys.some(isWritten) ? "write" : "read", bucket, () => keys),

@@ -239,5 +239,6 @@ export async function askCoordinators<Kind extends RequestKind>(
 
 /** Whether every coordinator would refuse a linearizable write in this way. */
 function isSettled({ code, cannotTell }: Failure): boolean {
-  return code === Error_Code.VERSION_MISMATCH || code === Error_Code.FENCED || cannotTell === true;
+  const { VERSION_MISMATCH, FENCED, OUT_OF_RANGE, NOT_A_NUMBER } = Error_Code;
+  return [VERSION_MISMATCH, FENCED, OUT_OF_RANGE, NOT_A_NUMBER].includes(code) || !!cannotTell;
 }

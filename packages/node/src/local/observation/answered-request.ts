@@ -34,6 +34,8 @@ const RESULTS = {
   [Error_Code.NOT_PRIMARY]: "unavailable",
   [Error_Code.VERSION_MISMATCH]: "version_mismatch",
   [Error_Code.FENCED]: "fenced",
+  [Error_Code.OUT_OF_RANGE]: "out_of_range",
+  [Error_Code.NOT_A_NUMBER]: "invalid",
   [Error_Code.BEHIND]: "behind",
   [Error_Code.CURSOR_EXPIRED]: "invalid",
   [Error_Code.FORBIDDEN]: "forbidden",

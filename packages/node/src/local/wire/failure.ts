@@ -22,6 +22,8 @@ export interface FailureDetail {
   didNothing?: true;
   /** The write is void, and one with this floor would not be. */
   voidBelow?: number | undefined;
+  /** The number that an increment has found. */
+  value?: number;
 }
 
 /** Makes a failure as a message. `message` is a sentence that says what failed and what to do. */

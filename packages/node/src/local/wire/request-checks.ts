@@ -23,7 +23,8 @@ const LIKE_SECONDS = { min: 1e9, max: 1e11 };
 
 /** Says what is wrong with the fields that every request for a key has. */
 export function whyInvalidKeyOrQuorum(request: RequestOf<RequestKind>): string | undefined {
-  return whyInvalidKey(request.bucket, request) ?? whyInvalidQuorum(request);
+  const why = whyInvalidKey(request.bucket, request);
+  return why ?? ("level" in request ? whyInvalidQuorum(request) : undefined);
 }
 
 export function whyInvalidQuorum({

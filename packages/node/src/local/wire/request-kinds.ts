@@ -22,6 +22,8 @@ export type PeerCallKind = keyof PeerRequests;
 /** The requests of clients that one node coordinates, and that other nodes forward to it. */
 export type RequestKind = Exclude<PeerCallKind & keyof Bodies<ClientCall>, "probe">;
 export type AnyWrite = Extract<RequestOf<RequestKind>, { operationId: Uint8Array }>;
+/** The writes that a bucket takes which is not linearizable. */
+export type DatedWrite = Extract<AnyWrite, { begunAtMs: number }>;
 export type RequestOf<Kind extends RequestKind> = PeerRequests[Kind];
 export type AnswerOf<Kind extends RequestKind> = PeerAnswers[Kind];
 
@@ -40,6 +42,7 @@ const AWAITED_BY_CLIENTS: ReadonlySet<PeerCall["body"]["case"]> = new Set([
   "delete",
   "update",
   "touch",
+  "increment",
   "relayed",
 ] as const);
 
@@ -52,7 +55,7 @@ export function isAwaitedByClient(body: PeerCall["body"]): boolean {
 
 /** Whether fallbacks count for the request's quorum. */
 export function isSloppy(request: RequestOf<RequestKind>): boolean {
-  return !request.strict && !(isGet(request) && request.monotonic);
+  return "strict" in request && !request.strict && !(isGet(request) && request.monotonic);
 }
 
 /** Whether the message is a request that needs its quorum in every region. */

@@ -31,6 +31,8 @@ const IS_OF_ONE_NODE: Readonly<Record<Error_Code, boolean>> = {
   [Error_Code.NOT_PRIMARY]: true,
   [Error_Code.VERSION_MISMATCH]: false,
   [Error_Code.FENCED]: false,
+  [Error_Code.OUT_OF_RANGE]: false,
+  [Error_Code.NOT_A_NUMBER]: false,
   [Error_Code.BEHIND]: false,
   [Error_Code.CURSOR_EXPIRED]: false,
   [Error_Code.FORBIDDEN]: false,

@@ -84,6 +84,26 @@ test.each([
   },
 );
 
+test.each([
+  ["reader", "FORBIDDEN"],
+  ["writer", "FORBIDDEN"],
+  ["admin", "ok"],
+])("an increment needs both permissions, so that of the %s is %s", async (user, expected) => {
+  await using store = await sessionOf(user);
+  const ofSession = await store
+    .rawBucket("bank")
+    .increment("n")
+    .then(
+      () => "ok",
+      ({ code }: CoterieError) => code,
+    );
+  const client = kvClient(...grpcOf(user));
+  const result = await client.increment({ bucket: "bank", key: encodeUtf8("n") });
+  client.close();
+  const ofGrpc = result.type === "ok" ? "ok" : Error_Code[result.error.code];
+  expect([ofSession, ofGrpc]).toEqual([expected, expected]);
+});
+
 test("a reader is told what a consumer and a new index need, and goes on reading", async () => {
   const warnings: string[] = [];
   const onWarning = (sentence: string): void => void warnings.push(sentence);

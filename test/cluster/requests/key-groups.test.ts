@@ -27,6 +27,21 @@ async function fill(bucket: string): Promise<void> {
   }
 }
 
+test("incr changes a linearizable number of a group within its limits", async () => {
+  await run("bucket create seats --mode linearizable");
+  expect(await run("incr seats row 5 --group g --fence 2")).toMatch(/^0: counted.*value 5$/s);
+  expect(await run("incr seats row --group g --min 0 -- -3")).toMatch(/value 2$/);
+  expect(await run("incr seats row --group g --min 0 --json -- -3")).toMatch(
+    /^4: .*"out_of_range".*"value":2/s,
+  );
+  expect(await run("incr seats row --group g --max 2")).toMatch(/^4: .*above 2/s);
+  expect(await run("incr seats row --group g --fence 1")).toMatch(/^4: .*fence 2/s);
+  expect(await run("incr seats row --group g --w 3")).toMatch(/^2: /);
+  expect(await run("incr seats row --group g --field a")).toMatch(/^2: .*--field/s);
+  expect(await run("incr nowhere row --max 9")).toMatch(/^3: .*--mode linearizable/s);
+  expect(await run("get seats row --group g")).toMatch(/^0: 2\b/);
+});
+
 test("the commands for one key take its group", async () => {
   await run("bucket create one --mode lww");
   await fill("one");

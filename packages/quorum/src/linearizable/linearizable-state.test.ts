@@ -286,13 +286,27 @@ test("a shard finds the JSON values of a state and of its intent", async () => {
     },
     { requiredKeys: [] },
   );
-  const property = fc.property(content, marks, (content, marks) => {
-    const changes = [{ operationId: "cd".repeat(16), version: 300 }];
+  const type = fc.constantFrom("counted", "outOfRange");
+  const results = fc.record(
+    {
+      result: fc.oneof(
+        fc.record({ type, value: fc.maxSafeInteger() }),
+        fc.constant({ type: "notANumber" as const }),
+      ),
+    },
+    { requiredKeys: [] },
+  );
+  const property = fc.property(content, marks, results, (content, marks, result) => {
+    const changes = [
+      { operationId: "cd".repeat(16), version: 200, ...result },
+      { operationId: "ef".repeat(16), version: 300 },
+    ];
     const state = { content, version: 300, fence: 2, knownAbove: 1, changes, ...marks };
     const values = [marks.intent?.write?.content, content].flatMap((each) =>
       each?.encoding === "json" ? [each.value] : [],
     );
     expect(jsonValuesOfState(encodeState(state))).toEqual(values);
+    if (content !== undefined) expect(decodeState(encodeState(state)).changes).toEqual(changes);
   });
   await fc.assert(property, { seed: 1, numRuns: 300 });
 });

@@ -145,7 +145,8 @@ const REMOVED = stageOf(
 const ADDED = stageOf((at) => sets(at).remove(at.key, "item"), has);
 const ENABLED = stageOf((at) => flags(at).disable(at.key), isEnabled);
 
-const numbers = (at: Site) => inGroup(at.store.bucket<number>("exact", { mode: "linearizable" }), at);
+const numbers = (at: Site) =>
+  inGroup(at.store.bucket<number>("exact", { mode: "linearizable" }), at);
 const COUNTED = stageOf(
   (at) => numbers(at).put(at.key, 0),
   (at) => numbers(at).transact(async (tx) => (await tx.get(at.key))!),
@@ -290,7 +291,9 @@ export const WRITING_CALLS: Readonly<Record<string, WritingCall>> = {
     exact(at).put(at.key, CHANGED(), { ...given, ifVersion }),
   ),
   "LinearizableBucket.delete": own(EXACT, (at, given) => exact(at).delete(at.key, given)),
-  "LinearizableBucket.increment": own(COUNTED, (at, given) => numbers(at).increment(at.key, 1, given)),
+  "LinearizableBucket.increment": own(COUNTED, (at, given) =>
+    numbers(at).increment(at.key, 1, given),
+  ),
   "RawBucket.increment": own(COUNTED, (at, given) => raw("exact", at).increment(at.key, 1, given)),
   "LinearizableBucket.update": {
     stage: EXACT,

@@ -15,8 +15,8 @@ export const NUMBER_MUTATIONS: readonly Mutation[] = [
     "numbers: a repeat is told the newest number of its key",
     edit(STATE, "changes.find((each) => each.version === version)", "changes.at(-1)"),
   ),
-  mutationIn(
-    SEEDS,
+  mutationShownBy(
+    { file: "linearizable/numbers.test.ts", title: "a repeat in another process" },
     "numbers: a process that does not know an operation repeats it with a floor of its own",
     edit(
       "client/messages/increments.js",

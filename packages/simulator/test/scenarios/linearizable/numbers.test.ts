@@ -81,7 +81,7 @@ it("a watch and the feed see an increment", async () => {
   await done(numbers.increment("k", 7));
   expect((await done(watch.next())).value).toMatchObject({ value: 7 });
   const feed = numbers.feed({ cursor });
-  expect((await done(feed.next())).value).toMatchObject({ changes: [{ read: { value: 7 } }] });
+  expect((await done(feed.next())).value).toMatchObject({ entries: [{ read: { value: 7 } }] });
   await done(Promise.all([watch.return(), feed.return()]));
 });
 
@@ -191,8 +191,11 @@ it("a repeat in another process gets its own number, or is in doubt, and never c
     await told(open(await program("third")).increment("k", -2, { operationId })),
   ).toMatchObject({ value: -2 });
   await restart();
-  const late = open(await program("late")).increment("k", -2, { operationId, timeoutMs: 1_000 });
-  expect(await told(late)).toMatchObject({ code: "IN_DOUBT" });
+  const late = open(await program("late"));
+  await done(late.get("k"));
+  expect(await told(late.increment("k", -2, { operationId, timeoutMs: 1_000 }))).toMatchObject({
+    code: "IN_DOUBT",
+  });
   expect(await stored()).toMatchObject({ value: 103 });
 });
 

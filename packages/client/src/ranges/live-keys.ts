@@ -78,7 +78,9 @@ export async function sizeOf(
   { onProgress, ...options }: CountOptions & Pick<ScanOptions, "keysOnly">,
 ): Promise<KeysSize> {
   let [keys, bytes] = [0, 0];
-  const pages = pagesOf(parts, { countOnly: true, ...options }, parts.newQueue(options));
+  // A range has no monotonic form, so the SDK gets each of its keys.
+  const countOnly = !(options.monotonic && parts.group);
+  const pages = pagesOf(parts, { countOnly, ...options }, parts.newQueue(options));
   for await (const { entries, count } of pages) {
     keys += entries.length + (count?.keys ?? 0);
     bytes += count?.bytes ?? 0;

@@ -74,6 +74,8 @@ export class IndexStep {
   readonly #tellers: (NodeId | undefined)[] = [];
   /** The owners whose answers are among the last entries. Later answers do not change those. */
   #heard: readonly NodeId[] = [];
+  /** False in a query, and after a scan of unordered keys has failed. */
+  #mayScan: boolean;
   readonly #counted = new Map<number | readonly NodeId[], readonly NodeId[]>();
 
   /** `ring` is the view of the regions that count. */
@@ -83,6 +85,7 @@ export class IndexStep {
     this.#ring = ring;
     this.#coverage = coverageOf(ring, read.n, read.r);
     this.#needs = this.#coverage.distinctNeeds;
+    this.#mayScan = isKeyOrder(read.index);
   }
 
   /** Reads about `wanted` entries from the start of the range. */
@@ -91,9 +94,13 @@ export class IndexStep {
     for (;;) {
       const open = this.#needs.filter((need) => this.#answersFor(need) < need.required);
       if (open.length === 0) return this.#entries();
+      const unordered = this.#mayScan ? this.#unorderedOwner(open) : undefined;
+      if (unordered !== undefined) {
+        await this.#scanUnordered(unordered, range, wanted);
+        continue;
+      }
       const hopeless = open.find((need) => this.#isHopeless(need));
       const leftMs = this.#read.deadlineMs - clock.monotonicMs();
-      if (hopeless !== undefined && (await this.#scanUnordered(range, wanted))) continue;
       if (hopeless !== undefined || leftMs < 1) return this.#failure(hopeless ?? open[0]!);
       for (const node of this.#choose(open))
         this.#awaited.set(node, this.#ask(node, range, wanted, leftMs));
@@ -149,36 +156,31 @@ export class IndexStep {
     return counted;
   }
 
-  /**
-   * Lets owners that have not ordered their keys count all the same, by reading the rows of the partitions that lack
-   * answers. Returns whether that has brought any.
-   */
-  async #scanUnordered(range: TermRange, wanted: number): Promise<boolean> {
-    if (!isKeyOrder(this.#read.index)) return false;
-    const open = this.#needs.filter((need) => this.#isHopeless(need));
-    const partitions = new Set(open.map(({ partition }) => partition));
-    for (const [node, reply] of this.#replies) {
-      if (typeof reply === "string" || reply.unordered !== undefined) continue;
-      const scanned = new Set(reply.unbuilt);
-      if (scanned.isDisjointFrom(partitions)) continue;
-      const asked = {
-        node,
-        epoch: this.#ring.record.epoch,
-        partitions: reply.unbuilt,
-        range,
-        wanted,
-      };
-      const unordered = await scanUnordered(this.#parts, this.#read, asked);
-      if (unordered === undefined) return false;
-      this.#replies.set(node, {
-        ...reply,
-        unordered,
-        unbuilt: [],
-        lacks: reply.lacks.difference(scanned),
-      });
-      return true;
+  /** An owner that has not ordered the keys of a partition for which the others are too few. */
+  #unorderedOwner(open: readonly Need[]): NodeId | undefined {
+    for (const need of open.filter((each) => this.#isHopeless(each, this.#slow))) {
+      for (const node of need.primaries) {
+        const reply = this.#replies.get(node);
+        if (typeof reply === "object" && reply.unbuilt.includes(need.partition)) return node;
+      }
     }
-    return false;
+    return undefined;
+  }
+
+  /** Lets such an owner count all the same, by reading its rows. */
+  async #scanUnordered(node: NodeId, range: TermRange, wanted: number): Promise<void> {
+    const reply = this.#replies.get(node) as Exclude<Reply, string>;
+    const asked = {
+      node,
+      epoch: this.#ring.record.epoch,
+      partitions: reply.unbuilt,
+      range,
+      wanted,
+    };
+    const unordered = await scanUnordered(this.#parts, this.#read, asked);
+    const lacks = new Set(reply.recovering);
+    if (unordered === undefined) this.#mayScan = false;
+    else this.#replies.set(node, { ...reply, unordered, unbuilt: [], lacks });
   }
 
   /** Asks all owners how far they are, and how much they hold. */
@@ -209,8 +211,9 @@ export class IndexStep {
     return answers;
   }
 
-  #isHopeless(need: Need): boolean {
-    const unheard = need.primaries.filter((node) => !this.#replies.has(node));
+  /** With `slow`, these owners are not counted on. */
+  #isHopeless(need: Need, slow?: ReadonlySet<NodeId>): boolean {
+    const unheard = need.primaries.filter((node) => !this.#replies.has(node) && !slow?.has(node));
     return this.#answersFor(need) + unheard.length < need.required;
   }
 

@@ -105,7 +105,9 @@ describe.each(["siblings", "lww", "linearizable"] as const)("in a %s bucket", (m
     // Without the order, the nodes find the keys among all rows, and get each.
     const list = async () =>
       expect(await listed.names({ reverse: true })).toEqual(keys.toReversed());
+    scenario.machine("n3").pause();
     expect((await costOf(list)).gets).toBeGreaterThanOrEqual(keys.length);
+    scenario.machine("n3").resume();
     await scenario.run(60_000);
     expect((await costOf(list)).gets).toBe(0);
   });

@@ -402,8 +402,12 @@ const BY_CODE: Record<Exclude<ErrorCode, "FORBIDDEN">, () => Promise<void>> = {
     );
     await done(last().put("k", 1, { expiresAtMs: seconds * 1000 }));
     await expectValue(last().get("k"), 1);
-    await advised(last().range(), "INVALID", "use bucket.group(name)");
-    await done(last().group("g").range());
+    await advised(
+      last().range({ bookmark: store.bookmark() }),
+      "INVALID",
+      "use bucket.group(name)",
+    );
+    await done(last().group("g").range({ bookmark: store.bookmark() }));
     await advised(last().get("k", { r: 4 }), "INVALID", "Use 1 to 3");
     await done(last().get("k", { r: 3 }));
   },

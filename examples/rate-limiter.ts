@@ -8,7 +8,7 @@ const WINDOW_MS = 2_000;
 await using store = await connect();
 const calls = store.bucket("calls", { type: counter(), definition: { ttlMs: WINDOW_MS } });
 
-/** One request, without a read. While nodes fail, more calls may pass: a hard limit needs a linearizable key. */
+/** One request, without a read. While nodes fail, more calls may pass: tenant.ts has a hard limit. */
 async function mayCall(user: string): Promise<boolean> {
   return (await calls.increment(user)).value <= LIMIT;
 }

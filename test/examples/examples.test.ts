@@ -66,12 +66,17 @@ test("the program of the page on the feed prints its change", async () => {
   expect(await runBlock(/^```ts\n([\s\S]*?)^```/m.exec(page)![1]!)).toBe("tea 3\n");
 });
 
-test("the program of the page on indexes prints what its comments say", async () => {
-  const page = readFileSync(join(root, "docs/indexes.md"), "utf8");
-  const program = [...page.matchAll(/^```ts\n([\s\S]*?)^```/gm)].map(([, block]) => block).join("");
-  const promised = [...program.matchAll(/console\.log.*\/\/ (.*\n)/g)].map(([, line]) => line);
-  expect(await runBlock(program)).toBe(promised.join(""));
-});
+test.each(["indexes", "tenants"])(
+  "the program of the page on %s prints what its comments say",
+  async (name) => {
+    const page = readFileSync(join(root, `docs/${name}.md`), "utf8");
+    const program = [...page.matchAll(/^```ts\n([\s\S]*?)^```/gm)]
+      .map(([, block]) => block)
+      .join("");
+    const promised = [...program.matchAll(/console\.log.*\/\/ (.*\n)/g)].map(([, line]) => line);
+    expect(await runBlock(program)).toBe(promised.join(""));
+  },
+);
 
 test("the shopping cart keeps what devices add at once, and what one takes out stays out", async () => {
   const told = await example("shopping-cart.ts");
@@ -122,6 +127,22 @@ test("the rate limiter lets five calls of each user pass in a window", async () 
   expect(await example("rate-limiter.ts")).toBe(
     "ada: 5 of 8 calls pass\nbob: 3 of 3 calls pass\nin the next window, ada: 2 of 2 calls pass\n",
   );
+});
+
+test("a tenant keeps its quota, and is exported and deleted without its neighbour", async () => {
+  expect((await example("tenant.ts")).split("\n")).toEqual([
+    "a second Ada signs up: false",
+    "3 of 10 reports pass",
+    "acme has 2 users",
+    'acme/addresses ada@example.com "u1"',
+    'acme/addresses bob@example.com "u2"',
+    "acme/quotas reports 3",
+    'acme/users u1 {"email":"ada@example.com","plan":"free"}',
+    'acme/users u2 {"email":"bob@example.com","plan":"free"}',
+    "5 keys are deleted",
+    "acme-labs still has 2 keys",
+    "",
+  ]);
 });
 
 test("of twenty people who want a name at once, one gets it", async () => {

@@ -129,6 +129,7 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
       await bucket.put(key, BYTES, "unseen");
       await bucket.delete(key, await bucket.get(key));
       await timed(exact(store)).put(key, 1, { ifVersion: 0 });
+      await timed(store.rawBucket("exact")).increment(key);
       await time("RawBucket.atomic", store.rawBucket("exact").atomic().delete(key).commit());
     },
   expiry:

@@ -7,6 +7,7 @@ export type {
   LinearizableBucket,
   LinearizableOptions,
   VersionedEntry,
+  VersionedPutEntry,
   VersionedRead,
 } from "./buckets/linearizable-bucket.ts";
 export type {

@@ -134,12 +134,13 @@ export {
   type UpdateOptions,
   type ValueRead,
   type VersionedEntry,
+  type VersionedPutEntry,
   type VersionedRead,
   type VersionedWrite,
   type WatchOptions,
   type WriteOptions,
   type Written,
 } from "./core.ts";
-export type { DeleteManyOptions } from "./ranges/many.ts";
+export type { DeleteManyOptions, KeyEntry, PutManyOptions } from "./ranges/many.ts";
 export type { CallLimits } from "./time/call-time.ts";
 export type { LossIn, NameOfUnstorable } from "./values/storable.ts";

@@ -1,4 +1,4 @@
-/** Default number of calls at the same time for `getMany`, `putMany` and `entries`. */
+/** Default number of calls at the same time for bulk reads, and the smallest page of bulk writes. */
 export const CONCURRENCY = 64;
 
 /**

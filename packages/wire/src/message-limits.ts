@@ -17,6 +17,7 @@ const DEPTH_MAX = 32;
 /** The fields of these messages. A node refuses far shorter lists, but then it can say which limit applies. */
 const FIELDS_MAX: Readonly<Record<string, number>> = {
   "coterie.v1.CommitRequest": 1_024,
+  "coterie.v1.WriteManyRequest": 16_384,
   "coterie.v1.Change": 1_024,
   "coterie.v1.QueryIndexRequest": 1_024,
   "coterie.v1.Bucket": 1_024,

@@ -11,7 +11,7 @@ const RETRY_AFTER_MS = 1_000;
 
 /** Stands in for an answer that was dropped. The request has run, so a write may have been applied. */
 export function unreadFailure(request: object | undefined): Failure {
-  const mayWrite = request !== undefined && "operationId" in request;
+  const mayWrite = request !== undefined && ("operationId" in request || "writes" in request);
   return create(ErrorSchema, {
     code: mayWrite ? Error_Code.IN_DOUBT : Error_Code.OVERLOADED,
     message:

@@ -24,7 +24,7 @@ import { keyOf, stateSchema, stateToJson } from "../values.ts";
 import { prepareWrite, refuseUnsure } from "./keys.ts";
 import { entriesIn, entrySchema } from "./transactions.ts";
 
-/** The calls of one request that run at the same time. Reads begin with fewer, until they know the size of values. */
+/** The reads of one request that run at the same time. They begin with fewer, until they know the size of values. */
 const CALLS = { first: 8, max: 64 };
 const TOO_MANY = `a request has at most ${LIMITS.keys} keys: split the work`;
 
@@ -162,14 +162,17 @@ export const writeMany = endpoint({
       );
       const failures: Problem[] = [];
       const results: z.infer<typeof resultSchema>[] = [];
-      const outcomes = mapConcurrently(writes, CALLS.max, (write) =>
-        write().catch((error: unknown) => {
-          if (!(error instanceof CoterieError || error instanceof Problem)) throw error;
-          return unlessRepeated(
-            error instanceof Problem ? error : problemOf(error, isRepeatable),
-            isRepeatable,
-          );
-        }),
+      const outcomes = mapConcurrently(
+        writes,
+        () => queue.concurrency,
+        (write) =>
+          write().catch((error: unknown) => {
+            if (!(error instanceof CoterieError || error instanceof Problem)) throw error;
+            return unlessRepeated(
+              error instanceof Problem ? error : problemOf(error, isRepeatable),
+              isRepeatable,
+            );
+          }),
       );
       for await (const outcome of outcomes) {
         if (outcome instanceof Problem) failures.push(outcome);

@@ -1,5 +1,12 @@
-import { ByteWindow, type CallInWindow, expectedReplyBytes, systemClock } from "@coterie/core";
+import {
+  ByteWindow,
+  type CallInWindow,
+  expectedReplyBytes,
+  systemClock,
+  TRAFFIC,
+} from "@coterie/core";
 import { CoterieError } from "../coterie-error.ts";
+import { CONCURRENCY } from "../map-concurrently.ts";
 import type { RawRead } from "../values/raw-value.ts";
 
 /** What a queue should know about a call. A call without any size does not wait for the link. */
@@ -27,12 +34,19 @@ export interface CallQueueParts {
   readonly pause: (ms: number, ofCall: AbortSignal | undefined) => Promise<void>;
   /** Until this time, bytes of any call of the store are on their way. */
   readonly movesUntilMs: () => number;
+  /** How many further calls the store has room for, if most of its places stay free for calls of other work. */
+  readonly spareCalls: () => number;
   /** The size to expect of an answer. The queues of a bucket share it, so that short work need not find it out. */
   readonly answers: { bytes?: number };
 }
 
 /** The calls of a queue may wait behind one another for this share of their time, and for this long at most. */
 const QUEUE = { share: 0.25, msMax: 1_000 };
+/**
+ * A page has at most so many writes, and no more than the nodes do in this time. Other calls wait behind it for about as
+ * long. If a node fails, the store has saved enough retries for a whole page.
+ */
+const PAGE = { callsMax: TRAFFIC.sdk.retriesSavedMax / 2, ms: TRAFFIC.gate.standingMs };
 /** The speed that a link is taken to have until it is measured: 2 Mbit/s. */
 const BYTES_PER_MS_AT_FIRST = 256;
 /** A request and its answer, without their values. */
@@ -66,6 +80,7 @@ export class CallQueue {
   #calls = 0;
   #attempts = 0;
   #underWay = 0;
+  #pageCalls = CONCURRENCY;
   /** Stands in for the round trip. */
   #fastestMs = Number.POSITIVE_INFINITY;
   #succeededMs = Number.NEGATIVE_INFINITY;
@@ -80,12 +95,22 @@ export class CallQueue {
       monotonicMs: () => systemClock.monotonicMs(),
       pause: async () => {},
       movesUntilMs: () => Number.NEGATIVE_INFINITY,
+      spareCalls: () => 0,
       answers: {},
     };
     // Each call refuses a wrong time limit by itself.
     const queueMs = this.#parts.timeoutMs > 0 ? queueMsOf(this.#parts.timeoutMs) : QUEUE.msMax;
     this.#bytesAtFirst = BYTES_PER_MS_AT_FIRST * queueMs;
     this.#window = new ByteWindow(this.#bytesAtFirst);
+  }
+
+  /**
+   * How many writes the work should have under way now: a *page*. Writes that begin together share their frames and
+   * commits. So the page grows while the nodes answer promptly, and shrinks when they or the store have other work.
+   */
+  get concurrency(): number {
+    const room = this.#underWay + this.#parts.spareCalls();
+    return Math.max(CONCURRENCY, Math.floor(Math.min(this.#pageCalls, room)));
   }
 
   /** Starts the call when there is room for it, perhaps several times. Returns its last outcome. */
@@ -104,13 +129,15 @@ export class CallQueue {
         firstMs ??= beganMs;
         const attempt = ++this.#attempts;
         const beganAlone = this.#underWay === 1;
+        const pageCalls = this.concurrency;
         try {
           const result = await call();
-          this.#succeed(place, about, about.receivedBytes?.(result), beganMs);
+          this.#succeed(place, about, about.receivedBytes?.(result), beganMs, pageCalls);
           return result;
         } catch (error) {
           this.#underWay--;
           this.#window.end(place);
+          if (error instanceof CoterieError && error.retryable) this.#pageCalls = CONCURRENCY;
           if (error instanceof CoterieError && error.code === "OVERLOADED") {
             if (await this.#waitForRoom(error, firstMs, timeoutMs, about.signal)) continue;
           } else if (isUnanswered(error) && monotonicMs() - beganMs >= timeoutMs / 2) {
@@ -193,6 +220,7 @@ export class CallQueue {
     { sentBytes, timeoutMs = this.#parts.timeoutMs }: QueuedCall<T>,
     receivedBytes: number | undefined,
     beganMs: number,
+    pageCalls: number,
   ): void {
     const { answers, monotonicMs } = this.#parts;
     this.#underWay--;
@@ -200,19 +228,24 @@ export class CallQueue {
     this.#succeededMs = monotonicMs();
     if (receivedBytes !== undefined)
       answers.bytes = expectedReplyBytes(answers.bytes, receivedBytes);
-    if (sentBytes === undefined && receivedBytes === undefined) {
-      this.#window.end(place);
-      return;
-    }
     const tookMs = this.#succeededMs - beganMs;
     this.#fastestMs = Math.min(this.#fastestMs, tookMs);
-    const targetMs = this.#fastestMs + queueMsOf(Math.max(0, timeoutMs - this.#fastestMs));
-    this.#window.end(place, {
-      bytes: CALL_BYTES + (sentBytes ?? 0) + (receivedBytes ?? 0),
-      tookMs,
-      // Even the fastest call may have waited behind another one.
-      targetMs: Math.min(targetMs, timeoutMs / 2),
-    });
+    const waitMs = queueMsOf(Math.max(0, timeoutMs - this.#fastestMs));
+    // Even the fastest call may have waited behind another one.
+    const targetMs = Math.min(this.#fastestMs + waitMs, timeoutMs / 2);
+    if (sentBytes !== undefined || receivedBytes === undefined) {
+      // By Little's law. A page grows at most fourfold in a round trip.
+      const pageMs = Math.min(targetMs, this.#fastestMs + PAGE.ms);
+      const fitting = (pageCalls * pageMs) / Math.max(tookMs, 1);
+      this.#pageCalls = Math.min(
+        fitting,
+        Math.max(CONCURRENCY, this.#pageCalls) + 3,
+        PAGE.callsMax,
+      );
+    }
+    const bytes = CALL_BYTES + (sentBytes ?? 0) + (receivedBytes ?? 0);
+    const hasSize = sentBytes !== undefined || receivedBytes !== undefined;
+    this.#window.end(place, hasSize ? { bytes, tookMs, targetMs } : undefined);
   }
 
   /** `backlogMs`: for how long the answer that nobody waits for any more may delay the calls after it. */

@@ -110,6 +110,11 @@ export class RequestSender {
     return this.#options.clock.monotonicMs();
   }
 
+  /** How many further calls bulk work may begin. Its pages leave most places of the store to other calls. */
+  get spareCalls(): number {
+    return this.#options.callsMax / 8 - (this.#active.size - this.#longPolls);
+  }
+
   now(): Now {
     return this.#options.view.nodesClock.now();
   }

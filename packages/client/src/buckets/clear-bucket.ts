@@ -1,7 +1,7 @@
 import { BucketMode } from "@coterie/wire";
 import type { Operation } from "../attempts/operation.ts";
 import { CoterieError } from "../coterie-error.ts";
-import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
+import { mapConcurrently } from "../map-concurrently.ts";
 import { Write } from "../messages/write.ts";
 import { refuse } from "../options/option-checks.ts";
 import type { ScanParts } from "../ranges/group-range.ts";
@@ -36,7 +36,7 @@ export async function clearBucket(
   remove: Remove,
   { onProgress, ...options }: ClearOptions,
 ): Promise<number> {
-  const { concurrency = CONCURRENCY, level, strict, regions, w, signal, timeoutMs } = options;
+  const { concurrency, level, strict, regions, w, signal, timeoutMs } = options;
   const { bucket } = parts;
   const hasDataTypes = (): boolean =>
     parts.view.topology.buckets.get(bucket)?.mode === BucketMode.TYPES;
@@ -47,7 +47,7 @@ export async function clearBucket(
   let inDoubt = false;
   const deletes = mapConcurrently(
     liveEntries(parts, { keysOnly: true, ...options }, queue),
-    concurrency,
+    concurrency ?? (() => queue.concurrency),
     async ({ keyBytes, groupBytes = parts.group, read }) => {
       const key = ownKey(keyBytes, groupBytes);
       const each = { level, strict, regions, w, signal, timeoutMs };

@@ -16,13 +16,20 @@ import type {
 } from "../options/call-options.ts";
 import { checkConditions, checkLinearizableOptions } from "../options/option-checks.ts";
 import type { LiveKey } from "../ranges/live-keys.ts";
+import { type KeyEntry, type List, type PutManyOptions, writeMany } from "../ranges/many.ts";
 import type { Receipt } from "../result.ts";
 import { Atomic } from "../transactions/atomic.ts";
 import type { Commits } from "../transactions/commits.ts";
 import { makeJoinable } from "../transactions/members.ts";
 import { Slips } from "../transactions/slips.ts";
 import type { Transaction, TransactOptions, Transactor } from "../transactions/transact.ts";
-import { groupBytes, idOfKey, type Key, ownKey as keyInGroup } from "../values/key.ts";
+import {
+  type FullKey,
+  groupBytes,
+  idOfKey,
+  type Key,
+  ownKey as keyInGroup,
+} from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
 import { andThen, shown } from "../values/shown.ts";
 import type { ValueCodec } from "../values/value-codec.ts";
@@ -58,6 +65,13 @@ export type VersionedRead<T> =
 
 /** A live key of a linearizable bucket, with its value and its version. */
 export type VersionedEntry<T> = Extract<VersionedRead<T>, { kind: "value" }> & LiveKey;
+
+/** A write of `putMany`. */
+export interface VersionedPutEntry<T> extends LinearizablePutOptions, KeyEntry {
+  readonly value: T;
+}
+
+type ManyOptions = PutManyOptions & Pick<LinearizableWriteOptions, "fence">;
 
 export interface LinearizableBucketParts<T> extends Scope {
   readonly linearizableKvClient: LinearizableKvClient;
@@ -176,7 +190,11 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
     ...surplus: []
   ): Promise<VersionedWrite> {
     return rejecting(() =>
-      this.#write(key, { value }, this.#parts.gate.take("put", options, surplus)),
+      this.#write(
+        keyInGroup(key, this.#parts.group),
+        { value },
+        this.#parts.gate.take("put", options, surplus),
+      ),
     );
   }
 
@@ -187,18 +205,62 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
     ...surplus: []
   ): Promise<VersionedWrite> {
     return rejecting(() =>
-      this.#write(key, undefined, this.#parts.gate.take("delete", options, surplus)),
+      this.#write(
+        keyInGroup(key, this.#parts.group),
+        undefined,
+        this.#parts.gate.take("delete", options, surplus),
+      ),
     );
+  }
+
+  /**
+   * Writes many entries, a page at a time, and each on its own. If some fail, the others are still written. Then throws
+   * a `ManyError`. An entry that was read is written only if its key still has that version, unless it has `ifVersion`.
+   *
+   * @example
+   * const { entries } = await users.range();
+   * await users.putMany(entries.map((entry) => ({ ...entry, value: { ...entry.value, plan: "free" } })));
+   */
+  putMany(
+    entries: List<VersionedPutEntry<T>>,
+    options: ManyOptions = {},
+  ): Promise<VersionedWrite[]> {
+    return this.#writeMany("put", entries, options);
+  }
+
+  /** Deletes many keys, as `putMany` writes them. So an entry that was read stays if its key has changed since. */
+  deleteMany(
+    keys: List<Key | (KeyEntry & LinearizableWriteOptions)>,
+    options: ManyOptions = {},
+  ): Promise<VersionedWrite[]> {
+    return this.#writeMany("delete", keys, options);
+  }
+
+  #writeMany(
+    call: "put" | "delete",
+    entries: List<Key | KeyEntry>,
+    options: ManyOptions,
+  ): Promise<VersionedWrite[]> {
+    const { gate, queues } = this.#parts;
+    type Fields = LinearizablePutOptions & { readonly value: T };
+    return writeMany<Fields, VersionedWrite>(this.#parts, `${call}Many`, entries, options, {
+      write: (key, { value, ...each }, source) => {
+        const taken = gate.take(call, { ...each, ifVersion: each.ifVersion ?? source?.version });
+        return this.#write(key, call === "put" ? { value } : undefined, taken);
+      },
+      // Of two entries for one key, the later one wins.
+      announce: (key, _, begin) => () => queues.take(idOfKey(key), begin, {}),
+    });
   }
 
   /** A put, or without `content` a delete. */
   #write(
-    key: Key,
+    key: FullKey,
     content: { readonly value: T } | undefined,
     options: LinearizablePutOptions,
   ): Promise<VersionedWrite> {
-    const { bucket, group, linearizableKvClient: keys, codec, writes } = this.#parts;
-    const write = keys.beginWrite(bucket, keyInGroup(key, group), options);
+    const { bucket, linearizableKvClient: keys, codec, writes } = this.#parts;
+    const write = keys.beginWrite(bucket, key, options);
     return writes(write.withValue(content && codec.encodePut(content.value, write.key, write)));
   }
 

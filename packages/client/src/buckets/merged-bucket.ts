@@ -6,13 +6,20 @@ import type { PutOptions, TouchOptions, WriteOptions } from "../options/call-opt
 import type { LiveKey } from "../ranges/live-keys.ts";
 import {
   type DeleteManyOptions,
-  deleteMany,
-  type ManyOptions,
-  type Pacing,
-  putMany,
+  type KeyEntry,
+  type List,
+  type PutManyOptions,
+  type Writer,
+  writeMany,
 } from "../ranges/many.ts";
 import type { Basis, Read, SettledRead, ValueRead, Written } from "../result.ts";
-import { type FullKey, groupBytes, idOfKey, type Key, keyOfEntry } from "../values/key.ts";
+import {
+  type FullKey,
+  groupBytes,
+  idOfKey,
+  type Key,
+  ownKey as keyInGroup,
+} from "../values/key.ts";
 import { andThen } from "../values/shown.ts";
 import type { KeyQueues } from "../writes/key-queues.ts";
 import { readKey } from "../writes/own-reads.ts";
@@ -30,10 +37,7 @@ import { ReadableBucket, type Scope } from "./readable-bucket.ts";
 export interface SettledEntry<T> extends ValueRead<T>, LiveKey {}
 
 /** A write of `putMany`. */
-export interface SettledPutEntry<T> extends PutOptions {
-  readonly key: Key;
-  /** Default: none, or the group whose `putMany` is called. */
-  readonly group?: Key | undefined;
+export interface SettledPutEntry<T> extends PutOptions, KeyEntry {
   readonly value: T;
   /** Default: see `put`. */
   readonly basis?: Basis;
@@ -51,6 +55,8 @@ export interface SettledDeleteOptions extends WriteOptions {
   /** What the delete replaces. Default: see `put`. */
   readonly basis?: Basis | undefined;
 }
+
+type Fields<T> = SettledPutOptions & Pick<ValueRead<T>, "value" | "siblingsExpireAtMs">;
 
 interface MergedParts<T> extends Scope, UpdateParts<T> {
   readonly merge: Merge<T>;
@@ -124,8 +130,8 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
     return writes.write(write.withValue(content && codec.encodePut(content.value, key, write)));
   }
 
-  #keyOf(key: Key, group?: Key): FullKey {
-    return keyOfEntry(key, group, this.#parts.group);
+  #keyOf(key: Key): FullKey {
+    return keyInGroup(key, this.#parts.group);
   }
 
   /**
@@ -176,59 +182,33 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
   }
 
   /**
-   * Writes many entries, a limited number at the same time. If some fail, the others are still written. Then throws a
-   * `ManyError`. Entries that were read fit, and keep their group and expiry.
+   * Writes many entries, a page at a time. If some fail, the others are still written. Then throws a `ManyError`.
+   * Entries that were read fit, and keep their group and expiry.
    */
-  async putMany(
-    entries: Iterable<SettledPutEntry<T>> | AsyncIterable<SettledPutEntry<T>>,
-    options: ManyOptions & Pick<WriteOptions, "bookmark"> = {},
-  ): Promise<Written[]> {
-    const { concurrency, bookmark } = this.#parts.gate.take("putMany", options);
-    const write = (
-      entry: SettledPutEntry<T> & Pick<Partial<ValueRead<T>>, "context" | "siblingsExpireAtMs">,
-    ): Promise<Written> => {
-      const { key, group, value, siblingsExpireAtMs: _, ...each } = entry;
-      // The context of an entry that was read belongs to its source. Any other one may be meant as a basis.
-      if ("kind" in entry) delete each.context;
-      const taken = this.#parts.gate.take("put", { ...each, bookmark: each.bookmark ?? bookmark });
-      return this.#replace(this.#keyOf(key, group), { value }, taken, true);
-    };
-    return putMany<SettledPutEntry<T>>(
-      entries,
-      { concurrency },
-      {
-        ...this.#pacing(this.#parts.gate.take("put", {})),
-        write,
-        announce: (entry, begin) =>
-          this.#announce(this.#keyOf(entry.key, entry.group), entry, begin),
-      },
+  putMany(entries: List<SettledPutEntry<T>>, options: PutManyOptions = {}): Promise<Written[]> {
+    const writer = this.#writer((key, { value, siblingsExpireAtMs: _, ...each }) =>
+      this.#replace(key, { value }, this.#parts.gate.take("put", each), true),
     );
+    return writeMany(this.#parts, "putMany", entries, options, writer);
   }
 
-  /** Deletes many keys, each on its own. If some fail, the others are still deleted. Then throws a `ManyError`. */
-  async deleteMany(
-    keys: Iterable<Key> | AsyncIterable<Key>,
-    options: DeleteManyOptions = {},
-  ): Promise<Written[]> {
-    const { concurrency, ...each } = this.#parts.gate.take("deleteMany", options);
-    const { signal } = each;
-    return deleteMany(
-      keys,
-      { concurrency, signal },
-      {
-        ...this.#pacing(each),
-        write: ({ key }) => this.#replace(this.#keyOf(key), undefined, each, true),
-        announce: ({ key }, begin) =>
-          this.#announce(this.#keyOf(key), { signal, timeoutMs: options.timeoutMs }, begin),
-      },
-    );
+  /**
+   * Deletes many keys, a page at a time. If some fail, the others are still deleted. Then throws a `ManyError`. An entry
+   * that was read with its value is the basis of its delete.
+   */
+  deleteMany(keys: List<Key | KeyEntry>, options: DeleteManyOptions = {}): Promise<Written[]> {
+    const writer = this.#writer((key, each, source) => {
+      const based = source?.context ? { basis: { context: source.context }, ...each } : each;
+      return this.#replace(key, undefined, this.#parts.gate.take("delete", based), true);
+    });
+    return writeMany(this.#parts, "deleteMany", keys, options, writer);
   }
 
   /** With a merge function, a write reads its key first. */
-  #pacing(limits: WriteOptions): Pacing {
-    const { kvClient, newQueue, ownWrites } = this.#parts;
+  #writer(write: Writer<Fields<T>, Written>["write"]): Writer<Fields<T>, Written> {
+    const { ownWrites } = this.#parts;
     const receivedBytes = ownWrites && (() => ownWrites.replacedBytes);
-    return { waits: kvClient.sender, queue: newQueue(limits), receivedBytes };
+    return { write, receivedBytes, announce: (...entry) => this.#announce(...entry) };
   }
 
   /** Keeps the place of a list's entry among the writes of its key. */

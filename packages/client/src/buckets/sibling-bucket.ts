@@ -2,10 +2,16 @@ import { withoutOperationId } from "../attempts/operation.ts";
 import { CoterieError, rejecting } from "../coterie-error.ts";
 import type { PutOptions, WriteOptions } from "../options/call-options.ts";
 import type { LiveKey } from "../ranges/live-keys.ts";
-import { type DeleteManyOptions, type ManyOptions, putMany } from "../ranges/many.ts";
+import {
+  type DeleteManyOptions,
+  type KeyEntry,
+  type List,
+  type PutManyOptions,
+  writeMany,
+} from "../ranges/many.ts";
 import type { Basis, Read, Seen, SiblingsRead, ValueRead, Written } from "../result.ts";
 import { waitInTime } from "../time/call-time.ts";
-import { type FullKey, groupBytes, type Key, keyOfEntry, ownKey } from "../values/key.ts";
+import { type FullKey, groupBytes, type Key, ownKey } from "../values/key.ts";
 import { lastingBasis } from "../writes/last-seen.ts";
 import { readKey } from "../writes/own-reads.ts";
 import { FUNCTION_TOO_SLOW } from "../writes/running-functions.ts";
@@ -23,16 +29,13 @@ import { refuseTouch } from "./refuse-touch.ts";
 export type Entry<T> = (ValueRead<T> | SiblingsRead<T>) & LiveKey;
 
 /** A write of `putMany`. */
-export interface PutEntry<T> extends PutOptions {
-  readonly key: Key;
-  /** Default: none, or the group whose `putMany` is called. */
-  readonly group?: Key | undefined;
+export interface PutEntry<T> extends PutOptions, KeyEntry {
   readonly value: T;
   readonly basis: Basis;
 }
 
 type Copy<T> = Entry<T> & { readonly basis: Basis };
-type SeenKey = Seen & { readonly key: Key; readonly keyBytes?: Key; readonly group?: Key };
+type Fields<T> = Omit<PutEntry<T>, keyof KeyEntry> & Partial<SiblingsRead<T>>;
 
 /**
  * A bucket whose conflicts the caller resolves. A read returns concurrent writes as siblings, which have no
@@ -120,31 +123,14 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
   }
 
   /**
-   * Writes many entries, a limited number at the same time. If some fail, the others are still written. Then throws a
-   * `ManyError`. An entry that was read fits if you add a `basis`. It keeps its group, siblings and expiries.
+   * Writes many entries, a page at a time. If some fail, the others are still written. Then throws a `ManyError`. An
+   * entry that was read fits if you add a `basis`. It keeps its group, siblings and expiries.
    */
-  async putMany(
-    entries: Iterable<PutEntry<T> | Copy<T>> | AsyncIterable<PutEntry<T> | Copy<T>>,
-    options: ManyOptions & Pick<WriteOptions, "bookmark"> = {},
-  ): Promise<Written[]> {
-    const { concurrency, bookmark } = this.#parts.gate.take("putMany", options);
-    const write = async (entry: PutEntry<T> | Copy<T>): Promise<Written> => {
-      const {
-        key,
-        group,
-        value,
-        basis,
-        context: _,
-        ...rest
-      } = entry as PutEntry<T> & Partial<SiblingsRead<T>>;
-      const { siblings, siblingsExpireAtMs, ...each } = rest;
-      const own = keyOfEntry(key, group, this.#parts.group);
+  putMany(entries: List<PutEntry<T> | Copy<T>>, options: PutManyOptions = {}): Promise<Written[]> {
+    const write = async (key: FullKey, fields: Fields<T>): Promise<Written> => {
+      const { value, basis, context: _, siblings, siblingsExpireAtMs, ...each } = fields;
       const put = async (one: T, expiresAtMs = each.expiresAtMs): Promise<Written> =>
-        this.#put(own, one, basis, {
-          ...each,
-          expiresAtMs,
-          bookmark: each.bookmark ?? bookmark,
-        });
+        this.#put(key, one, basis, { ...each, expiresAtMs });
       if (value !== undefined || !siblings?.length) return put(value);
       if (each.operationId !== undefined && siblings.length > 1) {
         const why =
@@ -165,36 +151,38 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
         { cause: reason, inDoubt: true, retryable: false },
       );
     };
-    const { kvClient, newQueue } = this.#parts;
-    const queue = newQueue(this.#parts.gate.take("put", {}));
-    return putMany(entries, { concurrency }, { write, waits: kvClient.sender, queue });
+    return writeMany(this.#parts, "putMany", entries, options, { write });
   }
 
   /**
-   * Deletes what each entry has seen of its key. Entries of a range fit. If some deletes fail, the others are still
-   * done. Then throws a `ManyError`.
+   * Deletes what each entry has seen of its key, a page at a time. Entries that were read fit. For an entry of `keys`, it
+   * deletes what a read finds now. If some deletes fail, the others are still done. Then throws a `ManyError`.
    */
-  async deleteMany(
-    entries: Iterable<SeenKey> | AsyncIterable<SeenKey>,
+  deleteMany(
+    entries: List<(KeyEntry & Seen) | LiveKey>,
     options: DeleteManyOptions = {},
   ): Promise<Written[]> {
-    const { concurrency, ...each } = this.#parts.gate.take("deleteMany", options);
-    const write = (entry: SeenKey): Promise<Written> => {
-      const { key, group, context } = entry;
-      this.#parts.gate.checkBasis("deleteMany", entry, {});
-      if (context !== undefined) {
-        const own = keyOfEntry(key, group, this.#parts.group);
-        return this.#parts.writes.write(beginWrite(this.#parts, own, each, { context }));
-      }
-      throw new CoterieError(
-        "INVALID",
-        "a bucket with siblings deletes what was read: pass { key, context } for each key",
-      );
-    };
-    return putMany(
+    const { bucket, gate, kvClient, writes } = this.#parts;
+    return writeMany<WriteOptions & Partial<Seen>, Written>(
+      this.#parts,
+      "deleteMany",
       entries,
-      { concurrency, signal: each.signal },
-      { write, waits: this.#parts.kvClient.sender, queue: this.#parts.newQueue(each) },
+      options,
+      {
+        write: async (key, { context: given, ...each }, source) => {
+          const taken = gate.take("delete", each);
+          if (given === undefined && source === undefined) {
+            const message =
+              "a bucket with siblings deletes what was read: pass { key, context } for each key";
+            throw new CoterieError("INVALID", message);
+          }
+          const { level, strict, regions, signal, timeoutMs, bookmark } = taken;
+          const asked = { level, strict, regions, signal, timeoutMs, bookmark };
+          const read = () => readKey(this.#parts, kvClient.sender.begin(bucket, key, asked));
+          const context = given ?? source?.context ?? (await read()).context;
+          return writes.write(beginWrite(this.#parts, key, taken, { context }));
+        },
+      },
     );
   }
 }

@@ -5,9 +5,9 @@ import { CoterieError } from "../coterie-error.ts";
 import type { Updated } from "../messages/write.ts";
 import type { WriteOptions } from "../options/call-options.ts";
 import type { LiveKey } from "../ranges/live-keys.ts";
-import { type DeleteManyOptions, deleteMany } from "../ranges/many.ts";
+import { type DeleteManyOptions, type KeyEntry, type List, writeMany } from "../ranges/many.ts";
 import type { Read, Receipt, Seen, Written } from "../result.ts";
-import { groupBytes, type Key, ownKey } from "../values/key.ts";
+import { type FullKey, groupBytes, type Key, ownKey } from "../values/key.ts";
 import { printedBriefly } from "../values/printed.ts";
 import { andThen } from "../values/shown.ts";
 import { refuseRounded } from "../values/value-codec.ts";
@@ -114,7 +114,7 @@ export class TypedBucket<Value, Changes> extends ReadableBucket<
     ...surplus: []
   ): Promise<Written> {
     const taken = this.#parts.gate.take("update", options, surplus);
-    return this.#change(key, () => recordChanges(this.#type, change), taken);
+    return this.#change(this.#keyOf(key), () => recordChanges(this.#type, change), taken);
   }
 
   /** Like `update`, and also returns the value of the whole key. That takes no further request. */
@@ -126,7 +126,7 @@ export class TypedBucket<Value, Changes> extends ReadableBucket<
   ): Promise<TypedWritten<Value>> {
     const taken = this.#parts.gate.take("update", options, surplus);
     const record = () => recordChanges(this.#type, change);
-    const { json, ...written } = await this.#change(key, record, taken, true);
+    const { json, ...written } = await this.#change(this.#keyOf(key), record, taken, true);
     try {
       if (json === undefined) throw new CoterieError("UNREADABLE", NO_VALUE);
       refuseRounded(json);
@@ -145,33 +145,28 @@ export class TypedBucket<Value, Changes> extends ReadableBucket<
 
   /** Deletes the key. What is added at the same time stays. */
   async delete(key: Key, options: ChangeOptions = {}, ...surplus: []): Promise<Written> {
-    return this.#change(key, clearAll, this.#parts.gate.take("delete", options, surplus));
+    const taken = this.#parts.gate.take("delete", options, surplus);
+    return this.#change(this.#keyOf(key), clearAll, taken);
   }
 
-  /** Deletes many keys, each on its own. If some fail, the others are still deleted. Then throws a `ManyError`. */
-  async deleteMany(
-    keys: Iterable<Key> | AsyncIterable<Key>,
-    options: DeleteManyOptions = {},
-  ): Promise<Written[]> {
-    const { concurrency, ...each } = this.#parts.gate.take("deleteMany", options);
-    return deleteMany(
-      keys,
-      { concurrency, signal: each.signal },
-      {
-        write: ({ key }) => this.delete(key, each),
-        waits: this.#parts.kvClient.sender,
-        queue: this.#parts.newQueue(each),
-      },
-    );
+  /** Deletes many keys, a page at a time. If some fail, the others are still deleted. Then throws a `ManyError`. */
+  deleteMany(keys: List<Key | KeyEntry>, options: DeleteManyOptions = {}): Promise<Written[]> {
+    const write = (key: FullKey, each: ChangeOptions): Promise<Written> =>
+      this.#change(key, clearAll, this.#parts.gate.take("delete", each));
+    return writeMany(this.#parts, "deleteMany", keys, options, { write });
+  }
+
+  #keyOf(key: Key): FullKey {
+    return ownKey(key, this.#parts.group);
   }
 
   async #change(
-    key: Key,
+    key: FullKey,
     record: () => Change[],
     options: TypedUpdateOptions,
     wantsValue = false,
   ): Promise<Updated> {
-    const write = beginWrite(this.#parts, ownKey(key, this.#parts.group), options, "unseen");
+    const write = beginWrite(this.#parts, key, options, "unseen");
     write.changes = record();
     write.wantsValue = wantsValue;
     if (

@@ -92,6 +92,7 @@ export class KvClient {
       monotonicMs: () => this.sender.monotonicMs,
       pause: (ms, ofCall) => this.sender.pause(ms, ofCall ?? signal),
       movesUntilMs: () => this.#view.links.movesUntilMs,
+      spareCalls: () => this.sender.spareCalls,
       answers,
     });
   }

@@ -52,14 +52,15 @@ const ATOMIC = {
   "atomic.check": ["group"],
   "atomic.commit": [...LIMITS, ...REPEAT, "fence", "bookmark"],
 };
-const DELETE_MANY = [...LIMITS, "level", "strict", "regions", "w", "concurrency", "bookmark"];
+const PUT_MANY = [...LIMITS, "concurrency", "bookmark", "onProgress"];
+const DELETE_MANY = [...PUT_MANY, "level", "strict", "regions", "w"];
 const SIBLINGS = {
   bucket: [...CODEC, "regions"],
   ...READS,
   ...queries(READ),
   ...FEED,
   put: [...WRITE, ...EXPIRY],
-  putMany: ["concurrency", "bookmark"],
+  putMany: PUT_MANY,
   delete: WRITE,
   deleteMany: DELETE_MANY,
   update: [...WRITE, "r", "monotonic", ...EXPIRY, "keepExpiry", "retries"],
@@ -106,6 +107,8 @@ export const OPTION_TABLE = {
     "tx.delete": ["group"],
     put: [...LIMITS, ...REPEAT, ...CONDITIONS, ...EXPIRY, "bookmark"],
     delete: [...LIMITS, ...REPEAT, ...CONDITIONS, "bookmark"],
+    putMany: [...PUT_MANY, "fence"],
+    deleteMany: [...PUT_MANY, "fence"],
     update: [...LIMITS, "operationId", "fence", ...EXPIRY, "keepExpiry", "bookmark"],
   },
   // `RawBucket` refuses those that do not fit the mode which the bucket turns out to have.
@@ -303,7 +306,8 @@ function copyOfOption(name: string, value: unknown): unknown {
   if (name === "operationId" && value !== undefined && typeof value !== "string") {
     throw new CoterieError("INVALID", "an operationId is a string of 32 hexadecimal digits");
   }
-  const isCallback = name === "onRetry" || name === "onUnreadable" || name === "onBegin";
+  const isCallback =
+    name === "onRetry" || name === "onUnreadable" || name === "onBegin" || name === "onProgress";
   if (isCallback && value !== undefined && typeof value !== "function")
     throw new CoterieError("INVALID", `${name} is a function, not a ${typeof value}`);
   if (typeof value !== "object" || value === null) return value;

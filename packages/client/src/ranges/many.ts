@@ -2,20 +2,41 @@ import { shareInstances } from "@coterie/core";
 import type { CallQueue, QueuedCall } from "../attempts/call-queue.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
-import type { CallOptions, WriteOptions } from "../options/call-options.ts";
+import type { WriteOptions } from "../options/call-options.ts";
 import { checkBound } from "../options/option-checks.ts";
-import type { Written } from "../result.ts";
-import { type CallLimits, type Waits, waitInTime } from "../time/call-time.ts";
-import { type Key, showKey, textOfKey } from "../values/key.ts";
+import type { OptionGate } from "../options/option-table.ts";
+import { type CallLimits, waitInTime } from "../time/call-time.ts";
+import { type FullKey, type Key, keyOfEntry, showKey, textOfKey } from "../values/key.ts";
 import { snapshot } from "../values/snapshot.ts";
+import type { ScanParts } from "./group-range.ts";
 
 /** Options of calls for many keys. */
 export interface ManyOptions {
-  /** The highest number of calls at the same time. Default 64. Fewer run if their values would fill the link. */
+  /**
+   * The highest number of calls at the same time. Fewer run if their values would fill the link. Default: 64 reads, or
+   * 64 to 500 writes, as many as the nodes answer promptly.
+   */
   readonly concurrency?: number | undefined;
 }
 
-export type DeleteManyOptions = ManyOptions & Omit<WriteOptions, "operationId" | "firstAttempt">;
+/** Options of `putMany`. They hold for each entry that does not name its own. */
+export interface PutManyOptions
+  extends ManyOptions,
+    Pick<WriteOptions, "bookmark" | "signal" | "timeoutMs"> {
+  /** Called after each entry, in their order, with the numbers of those that are written and have failed so far. */
+  readonly onProgress?: ((written: number, failed: number) => void) | undefined;
+}
+
+export type DeleteManyOptions = PutManyOptions & Omit<WriteOptions, "operationId" | "firstAttempt">;
+
+/** Names the key of a write. What `keys`, `entries`, a range or a query yields fits. */
+export interface KeyEntry {
+  readonly key: Key;
+  /** Default: none, or the group on which the call is made. */
+  readonly group?: Key | undefined;
+}
+
+export type List<Item> = Iterable<Item> | AsyncIterable<Item>;
 
 /** A write of `putMany` or `deleteMany` that failed. */
 export interface FailedPut {
@@ -82,59 +103,79 @@ export async function getMany<K extends Key, R>(
   return reads;
 }
 
-/** Names the key of a write. It may be an entry that was read, with all its fields. */
-interface Named extends CallLimits {
-  readonly key: Key;
-  readonly group?: Key | undefined;
-  readonly value?: unknown;
-  readonly siblings?: unknown;
+/** What an entry that was read has seen of its key. */
+interface Source {
+  readonly context?: Uint8Array | undefined;
+  readonly version?: number | undefined;
 }
 
-type Write = () => Promise<Written>;
+/** An entry, taken apart. `fields` has its value and its options, and those of the list. */
+interface Taken extends KeyEntry {
+  readonly fields: CallLimits & { readonly value?: unknown; readonly siblings?: unknown };
+  readonly source?: Source;
+}
 
-/** How the writes of a list wait. */
-export interface Pacing {
-  readonly waits: Waits;
-  readonly queue: CallQueue;
+/** How one kind of bucket writes an entry. */
+export interface Writer<Fields, W> {
+  readonly write: (key: FullKey, fields: Fields, source: Source | undefined) => Promise<W>;
   /** For writes that read their key first. */
-  readonly receivedBytes?: QueuedCall<Written>["receivedBytes"];
+  readonly receivedBytes?: QueuedCall<W>["receivedBytes"];
+  /** Gives an entry its place among the writes of its key. Returns what to call instead of `begin`. */
+  readonly announce?: (
+    key: FullKey,
+    fields: WriteOptions,
+    begin: () => Promise<W>,
+  ) => () => Promise<W>;
 }
 
-interface Writer<E> extends Pacing {
-  readonly write: (entry: E) => Promise<Written>;
-  /** Gives an entry its place among the writes of its key. Returns what to call instead of `write`. */
-  readonly announce?: (entry: E, write: Write) => Write;
-}
-
-/** Writes all entries, also if some of them fail. Then throws if any has failed. */
-export async function putMany<E extends Named>(
-  entries: Iterable<E> | AsyncIterable<E>,
-  { concurrency = CONCURRENCY, signal }: ManyOptions & CallOptions,
-  { write, waits, queue, receivedBytes, announce = (_, begin) => begin }: Writer<E>,
-): Promise<Written[]> {
-  checkBound("concurrency", concurrency, 1);
-  const writes: Written[] = [];
+/**
+ * Writes all entries, a page at a time, also if some of them fail. Then throws if any has failed. Each entry takes the
+ * way of a single write. Those of a page begin together, and so share their frames and commits.
+ */
+export async function writeMany<Fields, W>(
+  { gate, group, kvClient, newQueue }: ScanParts & { readonly gate: OptionGate },
+  call: "putMany" | "deleteMany",
+  entries: List<Key | KeyEntry>,
+  options: PutManyOptions,
+  { write, receivedBytes, announce = (_, __, begin) => begin }: Writer<Fields, W>,
+): Promise<W[]> {
+  const { concurrency, onProgress, ...limits } = gate.take(call, options);
+  if (concurrency !== undefined) checkBound("concurrency", concurrency, 1);
+  if (isKey(entries)) {
+    const [list, single] = call === "putMany" ? ["entries", "put"] : ["keys", "delete"];
+    const message = `${call} takes a list of ${list}, and got one key: pass [key], or call ${single}`;
+    throw new CoterieError("INVALID", message);
+  }
+  // Each write adds the defaults of the bucket itself, because they depend on its other options.
+  const shared = Object.entries(limits).filter(([name]) => options[name as never] !== undefined);
+  const { signal } = limits;
+  const queue = newQueue(limits);
+  const writes: W[] = [];
   const failures: FailedPut[] = [];
-  const take = (given: E, copies?: Map<object, unknown>): { entry: E; begin: Write } => {
+  const take = (given: Key | KeyEntry, copies?: Map<object, unknown>) => {
+    let entry = given as KeyEntry;
     try {
-      const entry = asWrite(snapshot(given, copies));
-      const paced = () =>
-        queue.run(() => write(entry), {
-          sentBytes: bytesOfEntry(entry),
+      const taken = takeApart(snapshot(given, copies), call === "deleteMany", shared);
+      const { fields, source } = taken;
+      entry = taken;
+      const key = keyOfEntry(taken.key, taken.group, group);
+      const paced = (): Promise<W> =>
+        queue.run(() => write(key, fields as Fields, source), {
+          sentBytes: bytesOfEntry(fields),
           receivedBytes,
-          timeoutMs: entry?.timeoutMs,
-          signal: entry?.signal,
+          timeoutMs: fields.timeoutMs,
+          signal: fields.signal,
         });
-      return { entry, begin: announce(entry, paced) };
+      return { entry, begin: announce(key, fields, paced) };
     } catch (error) {
       // A getter has thrown, or the key is none. The other entries go on.
-      return { entry: given, begin: () => Promise.reject(error) };
+      return { entry, begin: (): Promise<W> => Promise.reject(error) };
     }
   };
   let interruption: CoterieError | undefined;
   // A source that waits for its next entry is left when the call is aborted or the store closes.
   const nextOf = <Next>(next: Promise<Next>): Promise<Next | undefined> =>
-    waitInTime(Promise.allSettled([next]), { signal }, waits, "").then(
+    waitInTime(Promise.allSettled([next]), { signal }, kvClient.sender, "").then(
       () => next,
       (error) => {
         interruption = error;
@@ -147,12 +188,17 @@ export async function putMany<E extends Named>(
       take,
       signal,
     ),
-    concurrency,
-    ({ entry, begin }) => begin().catch((cause) => failureOf(entry, cause)),
+    concurrency ?? (() => queue.concurrency),
+    ({ entry, begin }) =>
+      begin().then(
+        (written) => ({ written }),
+        (cause) => failureOf(entry, cause),
+      ),
   );
   for await (const outcome of outcomes) {
     if ("error" in outcome) failures.push(outcome);
-    else writes.push(outcome);
+    else writes.push(outcome.written);
+    onProgress?.(writes.length, failures.length);
   }
   if (failures.length > 0) throw new ManyError(failures, failures.length + writes.length);
   if (interruption === undefined) return writes;
@@ -184,9 +230,8 @@ async function* leavable<Item>(
 }
 
 /** About what a write sends. Its value is encoded only when it begins. */
-function bytesOfEntry(entry: Named): number {
+function bytesOfEntry({ value, siblings }: Taken["fields"]): number {
   try {
-    const { value, siblings } = entry;
     const values: unknown[] = value === undefined && Array.isArray(siblings) ? siblings : [value];
     return values.reduce((sum: number, each) => sum + bytesOfValue(each), 0);
   } catch {
@@ -200,7 +245,8 @@ function bytesOfValue(value: unknown): number {
   return Buffer.byteLength(typeof value === "string" ? value : (JSON.stringify(value) ?? ""));
 }
 
-function failureOf({ key, group }: Named, cause: unknown): FailedPut {
+function failureOf(entry: KeyEntry, cause: unknown): FailedPut {
+  const { key, group } = Object(entry) as KeyEntry;
   // Any other error is from the caller's own code, for example a schema.
   const error =
     cause instanceof CoterieError
@@ -209,15 +255,40 @@ function failureOf({ key, group }: Named, cause: unknown): FailedPut {
   return group === undefined ? { key, error } : { key, group, error };
 }
 
-const FACTS_OF_READS = ["kind", "receipt", "version", "ageMs", "behind"];
+function isKey(item: unknown): item is Key {
+  return typeof item === "string" || ArrayBuffer.isView(item);
+}
 
-/** Makes a write of an entry that was read. What the caller has changed in it has priority. */
-function asWrite<E extends Named>(entry: E): E {
-  if (typeof entry !== "object" || !("keyBytes" in entry || "kind" in entry)) return entry;
-  const { keyBytes, groupBytes, ...write } = entry as Record<string, unknown>;
-  for (const name of FACTS_OF_READS) write[name] = undefined;
-  if (write["ttlMs"] !== undefined) write["expiresAtMs"] = write["siblingsExpireAtMs"] = undefined;
-  return { ...write, key: exact(entry.key, keyBytes), group: exact(entry.group, groupBytes) } as E;
+const FACTS_OF_READS = ["kind", "receipt", "version", "context", "ageMs", "behind"];
+/** A delete does not use these fields of a read or of the result of a write. */
+const FACTS_OF_VALUES = ["siblings", "expiresAtMs", "siblingsExpireAtMs", "operationId", "effect"];
+
+/** If the entry was read, what the caller has changed in it has priority over what the read says. */
+function takeApart(
+  item: Key | KeyEntry,
+  isDelete: boolean,
+  shared: readonly (readonly [string, unknown])[],
+): Taken {
+  const entry = isKey(item) || typeof item !== "object" || item === null ? { key: item } : item;
+  const { key, group, keyBytes, groupBytes, ...fields } = entry as KeyEntry &
+    Record<string, unknown>;
+  const isRead = keyBytes !== undefined || "kind" in fields;
+  const source = { context: fields["context"], version: fields["version"] } as Source;
+  if (isRead) {
+    for (const name of FACTS_OF_READS) fields[name] = undefined;
+    if (isDelete) for (const name of FACTS_OF_VALUES) fields[name] = undefined;
+    if (fields["ttlMs"] !== undefined)
+      fields["expiresAtMs"] = fields["siblingsExpireAtMs"] = undefined;
+  }
+  if (isDelete) fields["value"] = undefined;
+  for (const [name, value] of shared) {
+    const own = fields[name];
+    // The signal of the list stops an entry that has its own, too.
+    const hasBoth = own instanceof AbortSignal && value instanceof AbortSignal;
+    fields[name] = hasBoth ? AbortSignal.any([own, value]) : (own ?? value);
+  }
+  const names = { key: exact(key, keyBytes)!, group: exact(group, groupBytes) };
+  return isRead ? { fields, source, ...names } : { fields, ...names };
 }
 
 /** The text of a name that is no UTF-8 stands for other bytes. */
@@ -225,25 +296,6 @@ function exact(name: Key | undefined, bytes: unknown): Key | undefined {
   if (!(bytes instanceof Uint8Array)) return name;
   const isLossy = typeof name === "string" && name.includes("\ufffd") && name === textOfKey(bytes);
   return isLossy ? bytes : (name ?? bytes);
-}
-
-/** Deletes all keys, also if some deletes fail. Then throws if any has failed. */
-export function deleteMany(
-  keys: Iterable<Key> | AsyncIterable<Key>,
-  options: ManyOptions & CallOptions,
-  writer: Writer<Named>,
-): Promise<Written[]> {
-  if (typeof keys === "string" || ArrayBuffer.isView(keys)) {
-    throw new CoterieError(
-      "INVALID",
-      "deleteMany takes a list of keys, and got one key: pass [key], or call delete",
-    );
-  }
-  return putMany(
-    takenNow(keys, (key) => ({ key })),
-    options,
-    writer,
-  );
 }
 
 /** A list remembers this many copies, so that a value which many of its entries share is not copied for each. */

@@ -25,6 +25,7 @@ import type { ClientService } from "../../requests/client-service.ts";
 import { isWritten } from "../../requests/commit.ts";
 import { countApart } from "../../requests/data-types/tallies.ts";
 import type { Answerable } from "../../requests/key-request.ts";
+import { writeMany } from "../../requests/write-many.ts";
 import type { OperatorService } from "../operators/operator-service.ts";
 
 export interface ServingNode {
@@ -122,6 +123,12 @@ const OPERATIONS: OperationTable = {
     },
   },
   touch: ofKey("touch", () => "write"),
+  // Each write needs its own permission.
+  writeMany: {
+    ...KNOWN_USERS,
+    serve: (node, request, { answer: _, fail: __, ...call }) =>
+      writeMany(request, (kind, write) => serveOperation(node, kind, write, call)),
+  },
   commit: {
     need: ({ bucket, keys }) =>
       needOfKeys(keys.some(isWritten) ? "write" : "read", bucket, () => keys),

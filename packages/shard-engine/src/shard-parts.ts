@@ -16,7 +16,6 @@ import { DamagedRows } from "./leaves/damaged-rows.ts";
 import { MerkleLeaves } from "./leaves/merkle-leaves.ts";
 import { Scrub } from "./leaves/scrub.ts";
 import { BucketSnapshots } from "./linearizable/bucket-snapshots.ts";
-import { noteDropped } from "./linearizable/dropped-keys.ts";
 import { LinearizableStore } from "./linearizable/linearizable-store.ts";
 import { EraStore } from "./meta/era-store.ts";
 import { checkAllMeta } from "./meta/meta-space.ts";
@@ -238,7 +237,7 @@ export class ShardParts {
       case "clearLinearizableKeys":
         return this.linearizable.clear(transaction, command);
       case "noteDroppedKeys":
-        noteDropped(transaction, command.partition, command.before);
+        this.meta.noteDropped(transaction, command.partition, command.before);
         return { type: "accepted" };
       case "adoptEra":
         return this.#eraGuard.adopt(transaction, command);
@@ -262,6 +261,7 @@ export class ShardParts {
     this.#writer.stageActor(transaction);
     this.journals.beforeCommit(transaction);
     this.#indexes.beforeCommit(transaction);
+    this.meta.beforeCommit(transaction);
   }
 
   afterTransaction(committed: boolean, inDoubt = false): void {

@@ -107,9 +107,10 @@ export async function* importLines(
     return prepared;
   };
   const order = new KeyOrder<Seen | undefined>();
+  const newKeys: NewKeys = { inARow: 0 };
   const outcomes = mapConcurrently(lines, options.concurrency, async (line) => ({
     line,
-    ...(await importLine(line, options, ready, order)),
+    ...(await importLine(line, options, ready, order, newKeys)),
   }));
   for await (const { line, type, detail, inDoubt = false } of outcomes) {
     const { stopsReading } = line;
@@ -190,6 +191,7 @@ async function importLine(
   options: ImportOptions,
   ready: (record: ImportRecord) => Promise<void>,
   order: KeyOrder<Seen | undefined>,
+  newKeys: NewKeys,
 ): Promise<Pick<LineOutcome, "type" | "detail"> & { readonly inDoubt?: boolean }> {
   const { number, knownAs = number, text } = line;
   if (text?.trim() === "") return { type: "empty", detail: "" };
@@ -223,7 +225,7 @@ async function importLine(
         return remove(record, target);
       }
       if (options.bucket.isLinearizable) {
-        type = await writeLinearizable(record, target);
+        type = await writeLinearizable(record, target, newKeys);
         return undefined;
       }
       const result = await write(record, before, target, operationIdOf);
@@ -268,10 +270,19 @@ async function remove(
   return queue.run(() => bucket.delete(key, there, { ...options, ifVersion: there.version }));
 }
 
+/** How many of the latest linearizable records have found their keys absent. */
+interface NewKeys {
+  inARow: number;
+}
+
+/** After so many new keys, the next one is probably new too. A refused write costs about as much as four reads. */
+const NEW_KEYS_MIN = 16;
+
 /** A linearizable key has one value. Without `replace`, a key that has another one is left as it is. */
 async function writeLinearizable(
   { key, values: [value, further] }: ImportRecord,
   { bucket, replace, write: options, ttlMs, clusterTime, queue }: ImportOptions,
+  newKeys: NewKeys,
 ): Promise<Fate> {
   if (value === undefined || further !== undefined) {
     throw new CoterieError(
@@ -280,16 +291,23 @@ async function writeLinearizable(
     );
   }
   if (await hasExpired(value, clusterTime)) return "expired";
-  const { timeoutMs } = options;
-  const there = await queue.run(() => bucket.get(key, { timeoutMs }), READ);
-  const [other] = there.siblings;
-  if (other !== undefined) {
-    if (isAmong(there.siblings, value, { replace, ttlMs })) return "unchanged";
-    if (!replace) return "skipped";
+  const put = async (ifVersion: number | undefined): Promise<Fate> => {
+    const terms = { ...options, ...expiryOf(value, ttlMs), ifVersion };
+    await queue.run(() => bucket.put(key, value, "unseen", terms), {
+      sentBytes: value.bytes.length,
+    });
+    return "written";
+  };
+  // The condition keeps a value that is there, so a new key needs no read.
+  try {
+    if (newKeys.inARow >= NEW_KEYS_MIN) return await put(0);
+  } catch (error) {
+    if (!(error instanceof CoterieError && error.code === "VERSION_MISMATCH")) throw error;
   }
-  const put = { ...options, ...expiryOf(value, ttlMs), ifVersion: there.version };
-  await queue.run(() => bucket.put(key, value, "unseen", put), { sentBytes: value.bytes.length });
-  return "written";
+  const there = await queue.run(() => bucket.get(key, { timeoutMs: options.timeoutMs }), READ);
+  newKeys.inARow = there.siblings.length === 0 ? newKeys.inARow + 1 : 0;
+  if (isAmong(there.siblings, value, { replace, ttlMs })) return "unchanged";
+  return there.siblings.length > 0 && !replace ? "skipped" : put(there.version);
 }
 
 type ImportValue = ImportRecord["values"][number];

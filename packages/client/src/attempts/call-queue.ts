@@ -46,7 +46,7 @@ const QUEUE = { share: 0.25, msMax: 1_000 };
  * A page has at most so many writes, and no more than the nodes do in this time. Other calls wait behind it for about as
  * long. If a node fails, the store has saved enough retries for a whole page.
  */
-const PAGE = { callsMax: TRAFFIC.sdk.retriesSavedMax / 2, ms: TRAFFIC.gate.standingMs };
+const PAGE = { callsMax: TRAFFIC.sdk.retriesSavedMax / 2, ms: 250 };
 /** The speed that a link is taken to have until it is measured: 2 Mbit/s. */
 const BYTES_PER_MS_AT_FIRST = 256;
 /** A request and its answer, without their values. */

@@ -77,8 +77,8 @@ export class RowChanger {
       if (partition !== undefined)
         this.#leaves.stage(transaction, partition, rowKey, before, after, bytes);
       this.#damagedRows.forget(rowKey);
-    } else if (after === undefined) this.#meta.countLinearizableKey(transaction, -1);
-    else if (before.state === "absent") this.#meta.countLinearizableKey(transaction, 1);
+    } else if (after === undefined) this.#meta.countLinearizableKey(-1);
+    else if (before.state === "absent") this.#meta.countLinearizableKey(1);
     for (const observer of this.#observers) observer.changed(transaction, change);
   }
 

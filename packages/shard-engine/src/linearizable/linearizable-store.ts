@@ -26,7 +26,6 @@ import {
 } from "../row-format/row-key.ts";
 import { entriesOf } from "../store/entries-of.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
-import { droppedBefore, noteDropped } from "./dropped-keys.ts";
 import { homeOf, homeRingOf } from "./home-of-row.ts";
 import { decodeLinearizableRow, linearizableRowOf, storedRowOf } from "./linearizable-row-codec.ts";
 import {
@@ -96,7 +95,7 @@ export class LinearizableStore {
         return refused("invalid", "the key has changed since its primaries agreed to drop it");
       }
       change("collected");
-      noteDropped(transaction, partition, agreedIn + 1);
+      this.#meta.noteDropped(transaction, partition, agreedIn + 1);
       return { type: "accepted" };
     }
     if (step === "forget") {
@@ -116,7 +115,7 @@ export class LinearizableStore {
     if (decided.row !== undefined) change(step === "prepare" ? "bookkeeping" : cause, decided.row);
     const { reply } = decided;
     if (reply.type !== "promise" || reply.accepted !== undefined) return { type: "voted", reply };
-    const dropped = droppedBefore(transaction, partition);
+    const dropped = this.#meta.droppedBefore(transaction, partition);
     return { type: "voted", reply: { droppedBefore: dropped, ...reply } };
   }
 
@@ -179,7 +178,7 @@ export class LinearizableStore {
       evenRecovering ? { ...standing, recovery: undefined } : standing,
     );
     if ("type" in told) return this.#abstained(told);
-    const before = droppedBefore(transaction, partition);
+    const before = this.#meta.droppedBefore(transaction, partition);
     const { epoch: ours } = this.#meta;
     return { type: "keys", keys, next, epoch: ours, promisedOnly, droppedBefore: before };
   }

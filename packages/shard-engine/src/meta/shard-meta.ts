@@ -16,6 +16,7 @@ import { type OrderedTransaction, StorageError } from "../store/ordered-store.ts
 import {
   ACTOR,
   BUCKET_COUNTS,
+  DROPPED_KEYS,
   damagedMeta,
   deleteMeta,
   getMeta,
@@ -68,6 +69,8 @@ export class ShardMeta {
   #linearizableKeys: number;
   /** The number of linearizable keys in the open transaction. */
   #currentLinearizableKeys: number;
+  /** See `droppedBefore`, which the first round of each new key asks for. By partition, in the open transaction. */
+  readonly #droppedBefore = new Map<number, number>();
   /** Changes of the open transaction: a new actor, a new ring. */
   #staged: (() => void)[] = [];
 
@@ -113,13 +116,33 @@ export class ShardMeta {
   }
 
   /** Notes that a linearizable key was added to the store (1) or deleted from it (-1). */
-  countLinearizableKey(transaction: OrderedTransaction, change: 1 | -1): void {
+  countLinearizableKey(change: 1 | -1): void {
     this.#currentLinearizableKeys += change;
-    putMeta(
-      transaction,
-      LINEARIZABLE_KEYS,
-      new ByteWriter(8).varint(this.#currentLinearizableKeys).finish(),
-    );
+  }
+
+  /**
+   * All versions that the dropped linearizable keys of the partition ever had are lower than those of this epoch. 0: none
+   * was dropped.
+   *
+   * When the row of a deleted key is dropped, nobody knows any more which versions the key had. A write that is sent
+   * again may have made one of them. So each partition keeps the epoch up to which this is possible. A replica that
+   * copies a partition takes over this epoch as well.
+   */
+  droppedBefore(transaction: OrderedTransaction, partition: number): number {
+    let epoch = this.#droppedBefore.get(partition);
+    if (epoch === undefined) {
+      const value = getMeta(transaction, DROPPED_KEYS + partition);
+      epoch = value === undefined ? 0 : new ByteReader(value).varint();
+      this.#droppedBefore.set(partition, epoch);
+    }
+    return epoch;
+  }
+
+  /** Notes that keys were dropped here, or at a replica from which this one copies. */
+  noteDropped(transaction: OrderedTransaction, partition: number, before: number): void {
+    if (before <= this.droppedBefore(transaction, partition)) return;
+    putMeta(transaction, DROPPED_KEYS + partition, new ByteWriter(8).varint(before).finish());
+    this.#droppedBefore.set(partition, before);
   }
 
   /** Whether the partition was recovering at the last commit. */
@@ -233,7 +256,14 @@ export class ShardMeta {
     }));
   }
 
+  beforeCommit(transaction: OrderedTransaction): void {
+    const count = this.#currentLinearizableKeys;
+    if (count === this.#linearizableKeys) return;
+    putMeta(transaction, LINEARIZABLE_KEYS, new ByteWriter(8).varint(count).finish());
+  }
+
   afterTransaction(committed: boolean): void {
+    if (!committed) this.#droppedBefore.clear();
     if (committed) for (const apply of this.#staged) apply();
     this.#staged = [];
     this.#stagedRing = undefined;

@@ -13,7 +13,6 @@ import {
 import { answerMerkle, leafRange } from "../leaves/answer-merkle.ts";
 import type { DamagedRows } from "../leaves/damaged-rows.ts";
 import type { MerkleLeaves } from "../leaves/merkle-leaves.ts";
-import { droppedBefore } from "../linearizable/dropped-keys.ts";
 import type { EraStore } from "../meta/era-store.ts";
 import type { ShardMeta } from "../meta/shard-meta.ts";
 import { partitionIfPrimary, ringOfEpoch } from "../ring/ring-check.ts";
@@ -97,7 +96,7 @@ export class CommittedRows {
   #isEmpty(transaction: OrderedTransaction, partition: number): boolean {
     if (this.#meta.isCommittedAsRecovering(partition)) return false;
     if (this.#eraStore.committed(partition) !== undefined) return false;
-    if (droppedBefore(transaction, partition) > 0) return false;
+    if (this.#meta.droppedBefore(transaction, partition) > 0) return false;
     const { from, to } = partitionRange(partition, this.#meta.partitions);
     return (["rows", "linearizableKeys", "hints"] as const).every(
       (space) => transaction.range(space, from, to, 1).length === 0,

@@ -1,5 +1,5 @@
 import { create } from "@bufbuild/protobuf";
-import { CodecError } from "@coterie/core";
+import { CodecError, inLanes } from "@coterie/core";
 import type { Bucket, LinearizableKey } from "@coterie/quorum";
 import { parseRowKey } from "@coterie/shard-engine";
 import { decodeVersions } from "@coterie/versions";
@@ -13,6 +13,7 @@ import {
 import { rowInGeneration } from "../../../cluster/buckets/bucket-of-row.ts";
 import type { CoreWith } from "../../../cluster/core/core.ts";
 import type { CopiedRow } from "../../../cluster/replicas/cluster-replicas.ts";
+import type { Obstacle } from "../../../local/background/obstacle.ts";
 import { type Failure, failure } from "../../../local/wire/failure.ts";
 import { bytesOfBackupRows } from "../common/bytes-of-backup-rows.ts";
 import { EpochSteps, type EpochStepsParts } from "../common/epoch-steps.ts";
@@ -25,6 +26,12 @@ export type ClusterRestoreParts = RestoredRowsParts &
   LinearizableRowsParts &
   EpochStepsParts &
   CoreWith<"readiness" | "copyPace" | "buckets" | "peers">;
+
+/**
+ * The linearizable keys of one request whose rounds run at the same time. These fill frames and commits. The thousands
+ * of a whole request would keep the calls of clients waiting, and live long enough to burden the garbage collector.
+ */
+const KEYS_AT_ONCE = 128;
 
 /** Takes in the rows of a backup or of an undo, at any node. */
 export class ClusterRestore {
@@ -80,14 +87,19 @@ export class ClusterRestore {
     }
     copyPace.spend(copy, bytesOfBackupRows(rows));
     const beganMs = clock.monotonicMs();
-    const obstacles = await Promise.all([
+    let ofKeys: Obstacle | undefined;
+    const [ofRows] = await Promise.all([
       this.#restored.store(ordinary, deadlineMs),
-      ...keys.map(({ key, versions, fence }) =>
-        restoreLinearizableKey(this.#parts, key, versions, minEpoch > 0 ? fence : 0),
-      ),
+      inLanes(keys, KEYS_AT_ONCE, async ({ key, versions, fence }) => {
+        // After a failure the caller sends all rows again.
+        if (ofKeys !== undefined) return;
+        const ownFence = minEpoch > 0 ? fence : 0;
+        const obstacle = await restoreLinearizableKey(this.#parts, key, versions, ownFence);
+        ofKeys ??= obstacle;
+      }),
     ]);
     await copyPace.rest(copy, self, beganMs, rows.length);
-    const obstacle = obstacles.find((each) => each !== undefined);
+    const obstacle = ofRows ?? ofKeys;
     const { epoch } = cluster.ring.record;
     if (obstacle === undefined) return create(RestoreRowsResponseSchema, { epoch });
     const detail = `too few replicas have taken a row (${obstacle}). Sending it again does no harm`;

@@ -435,6 +435,17 @@ export const SDK_CASES: Readonly<Record<string, Case>> = {
     (bucket, key, value) => bucket.put(key, value, { ifVersion: 0 }),
     same,
   ),
+  "LinearizableBucket.putMany": onKey(
+    exact,
+    (bucket, key, value) => bucket.putMany([{ key, value, ifVersion: 0 }]),
+    same,
+  ),
+  "LinearizableBucket.deleteMany": onKey(
+    exact,
+    (bucket, key) => bucket.deleteMany([key]),
+    absent,
+    old,
+  ),
   "LinearizableBucket.update": onKey(
     exact,
     (bucket, key, value) => bucket.update(key, (was) => was + value),

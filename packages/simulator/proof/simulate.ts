@@ -29,6 +29,7 @@ const FEATURES = {
   transactions: true,
   backup: true,
   indexes: true,
+  pages: true,
 };
 
 const PROOFS: Readonly<Record<string, Runs>> = {

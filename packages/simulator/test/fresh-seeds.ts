@@ -23,6 +23,8 @@ export const FEATURES: readonly Partial<SimulationOptions>[] = [
   { feed: true, deletes: true, ringChanges: true },
   { consumers: true, ringChanges: true, operations: 150 },
   { upgrades: true },
+  { pages: true, deletes: true, ringChanges: true, operations: 150 },
+  { pages: true, regions: true, nodes: 3, operations: 100 },
   { transactions: true, ringChanges: true },
   { transactions: true, upgrades: true },
   { regions: true, nodes: 4, ringChanges: true, deletes: true },

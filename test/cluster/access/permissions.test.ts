@@ -38,6 +38,7 @@ beforeAll(async () => {
       "client writer",
       "client mailer",
       "client mover",
+      "client loader",
     ].map((each) => `certs ${each} --dir ${certs}`),
   ]) {
     const { code, stderr } = await cluster.run(words.split(" "));
@@ -83,6 +84,32 @@ test.each([
     expect([ofSession, ofGrpc]).toEqual(Array(2).fill(isForbidden ? "FORBIDDEN" : "ok"));
   },
 );
+
+test("each write of a WriteMany needs its own permission", async () => {
+  await cluster.changeUser("set", "loader", "--write", "bank", "--tls-cert", tlsOf("admin").cert);
+  const key = encodeUtf8("paged");
+  const writes = ["carts", "bank"].map((bucket) => ({
+    write: { case: "put", value: { bucket, key } } as const,
+  }));
+  const client = kvClient(...grpcOf("loader"));
+  const result = await client.writeMany({ writes });
+  client.close();
+  const forbidden = { outcome: { case: "error", value: { code: Error_Code.FORBIDDEN } } };
+  expect(result).toMatchObject({
+    response: { outcomes: [forbidden, { outcome: { case: "put" } }] },
+  });
+  await using reader = await sessionOf("reader");
+  expect((await reader.rawBucket("carts").get(key)).siblings).toEqual([]);
+  expect((await reader.rawBucket("bank").get(key)).siblings).toHaveLength(1);
+});
+
+test("a user who may only write can put and delete lists of linearizable keys", async () => {
+  await using writer = await sessionOf("writer");
+  const bank = writer.bucket("bank", { mode: "linearizable" }).group("listed");
+  const entries = Array.from({ length: 100 }, (_, i) => ({ key: `${i}`, value: i }));
+  expect(await bank.putMany(entries)).toHaveLength(100);
+  expect(await bank.deleteMany(entries)).toHaveLength(100);
+});
 
 test("a reader is told what a consumer and a new index need, and goes on reading", async () => {
   const warnings: string[] = [];

@@ -218,6 +218,32 @@ test.each(["siblings", "lww", "linearizable"])(
   },
 );
 
+test("linearizable keys that have values are noticed after many new ones", async () => {
+  await cluster.run(["bucket", "create", "late", "--mode", "linearizable"]);
+  const file = join(cluster.directory, "late.ndjson");
+  const imported = async (records: readonly object[], ...more: string[]) => {
+    writeFileSync(file, records.map((each) => JSON.stringify(each)).join("\n"));
+    const args = ["import", "late", file, "--key", "id", "--concurrency", "1", "--json", ...more];
+    return JSON.parse((await cluster.run(args)).stdout);
+  };
+  const after = (prefix: string, last: object): object[] => [
+    ...Array.from({ length: 20 }, (_, i) => ({ id: `${prefix}${i}` })),
+    last,
+  ];
+  const stored = async () => JSON.parse((await cluster.run(["get", "late", "old"])).stdout);
+  await imported([{ id: "old", n: 1 }]);
+  expect(await imported(after("a", { id: "old", n: 1 }))).toMatchObject({ unchanged: 1 });
+  expect(await imported(after("b", { id: "old", n: 2 }))).toMatchObject({
+    records: 20,
+    skipped: 1,
+  });
+  expect(await stored()).toEqual({ id: "old", n: 1 });
+  expect(await imported(after("c", { id: "old", n: 3 }), "--replace")).toMatchObject({
+    records: 21,
+  });
+  expect(await stored()).toEqual({ id: "old", n: 3 });
+});
+
 test("an export is private, and has the format of its name", async () => {
   const file = join(cluster.directory, "named.ndjson.gz");
   await cluster.run(["put", "named", "k", "v"]);

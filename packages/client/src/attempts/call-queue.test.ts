@@ -55,3 +55,32 @@ test("other failures are returned at once", async () => {
   };
   await expect(queue.run(failing)).rejects.toThrow("scripted");
 });
+
+test("a page grows while writes are answered promptly, and shrinks when they wait or fail", async () => {
+  let nowMs = 0;
+  const queue = new CallQueue({
+    timeoutMs: 5_000,
+    monotonicMs: () => nowMs,
+    pause: async () => {},
+    movesUntilMs: () => 0,
+    spareCalls: () => 4_096,
+    answers: {},
+  });
+  /** Writes one page, and returns the size of the next one. */
+  const page = async (tookMs: number): Promise<number> => {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const writes = Array.from({ length: queue.concurrency }, () => queue.run(() => promise));
+    nowMs += tookMs;
+    resolve();
+    await Promise.all(writes);
+    return queue.concurrency;
+  };
+  expect([queue.concurrency, await page(10), await page(10), await page(10)]).toEqual([
+    64, 256, 500, 500,
+  ]);
+  expect([await page(520), await page(2_000), await page(10)]).toEqual([250, 64, 256]);
+  await queue
+    .run(() => Promise.reject(new CoterieError("UNAVAILABLE", "scripted")))
+    .catch(() => {});
+  expect(queue.concurrency).toBe(64);
+});

@@ -260,8 +260,8 @@ function isKey(item: unknown): item is Key {
 }
 
 const FACTS_OF_READS = ["kind", "receipt", "version", "context", "ageMs", "behind"];
-/** A delete does not use these fields of a read or of the result of a write. */
-const FACTS_OF_VALUES = ["siblings", "expiresAtMs", "siblingsExpireAtMs", "operationId", "effect"];
+/** A delete does not use these fields of a read. */
+const FACTS_OF_VALUES = ["siblings", "expiresAtMs", "siblingsExpireAtMs"];
 
 /** If the entry was read, what the caller has changed in it has priority over what the read says. */
 function takeApart(
@@ -274,6 +274,8 @@ function takeApart(
     Record<string, unknown>;
   const isRead = keyBytes !== undefined || "kind" in fields;
   const source = { context: fields["context"], version: fields["version"] } as Source;
+  // With the id of the write that has returned it, the entry would only repeat that write.
+  if (fields["kind"] === "written") fields["operationId"] = fields["effect"] = undefined;
   if (isRead) {
     for (const name of FACTS_OF_READS) fields[name] = undefined;
     if (isDelete) for (const name of FACTS_OF_VALUES) fields[name] = undefined;

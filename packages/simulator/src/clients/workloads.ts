@@ -10,6 +10,7 @@ import { lastWrites, lwwUpdates, writeOrder } from "./last-writes.ts";
 import { lateCopies } from "./late-copies.ts";
 import { lifecycle } from "./lifecycle/lifecycle.ts";
 import { linearizable } from "./linearizable-clients.ts";
+import { pages } from "./pages.ts";
 import { ranges } from "./range-clients.ts";
 import { sdk } from "./sdk-clients.ts";
 import { transactions } from "./transactions/transactions.ts";
@@ -40,6 +41,7 @@ export const WORKLOADS = {
   largeValues,
   crowds,
   lwwUpdates,
+  pages,
 } as const;
 
 type Workloads = typeof WORKLOADS;

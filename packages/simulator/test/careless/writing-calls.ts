@@ -284,6 +284,17 @@ export const WRITING_CALLS: Readonly<Record<string, WritingCall>> = {
     exact(at).put(at.key, CHANGED(), { ...given, ifVersion }),
   ),
   "LinearizableBucket.delete": own(EXACT, (at, given) => exact(at).delete(at.key, given)),
+  "LinearizableBucket.putMany": own(
+    EXACT,
+    (at, given) =>
+      scribbling((value) => ofEntry(exact(at).putMany([{ key: at.key, value, ...given }]))),
+    IN_LIST,
+  ),
+  "LinearizableBucket.deleteMany": own(
+    EXACT,
+    (at, given) => ofEntry(exact(at).deleteMany([{ key: at.key, ...given }])),
+    IN_LIST,
+  ),
   "LinearizableBucket.update": {
     stage: EXACT,
     ids: "errors",

@@ -1,4 +1,4 @@
-import { edit, type Mutation, mutationShownBy } from "./mutation.ts";
+import { edit, type Mutation, mutationIn, mutationShownBy } from "./mutation.ts";
 
 const QUEUE = "client/attempts/call-queue.js";
 const file = "sdk/bulk-work.test.ts";
@@ -7,7 +7,7 @@ export const BULK_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file, title: "leave no write in doubt" },
     "bulk work: the size of a write does not count",
-    edit("client/ranges/many.js", "sentBytes: bytesOfEntry(entry)", "sentBytes: 0"),
+    edit("client/ranges/many.js", "sentBytes: bytesOfEntry(fields)", "sentBytes: 0"),
   ),
   mutationShownBy(
     { file, title: "leave no write in doubt" },
@@ -18,5 +18,24 @@ export const BULK_MUTATIONS: readonly Mutation[] = [
     { file, title: "large writes after a few" },
     "bulk work: without a cluster, large writes fail one by one",
     edit(QUEUE, " || this.#underWay < this.#failuresInARow - 1", ""),
+  ),
+  mutationIn(
+    { pages: true, operations: 100 },
+    "pages: an entry that was read is written back without its version",
+    edit("client/buckets/linearizable-bucket.js", " ?? source?.version", ""),
+  ),
+  mutationIn(
+    { pages: true, operations: 100 },
+    "pages: an entry loses its group",
+    edit(
+      "client/ranges/many.js",
+      "keyOfEntry(taken.key, taken.group, ",
+      "keyOfEntry(taken.key, undefined, ",
+    ),
+  ),
+  mutationShownBy(
+    { file: "sdk/many-writes.test.ts", title: "leaves room in its store" },
+    "pages: a list takes all places of its store",
+    edit(QUEUE, "Math.min(this.#pageCalls, room)", "this.#pageCalls"),
   ),
 ];

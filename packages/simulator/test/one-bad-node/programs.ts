@@ -191,6 +191,8 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
       await group.update("k", () => 2);
       await group.range();
       await group.delete("k");
+      await group.putMany([{ key: "l", value: 1 }]);
+      await group.deleteMany(["l"]);
     },
   transactions:
     ({ store, timed, time }) =>

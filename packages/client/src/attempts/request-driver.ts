@@ -186,8 +186,7 @@ export class RequestDriver {
     const judged = judge(result, policy.writes, result.type === "notSent" && link.isHeard);
     let verdict = judged;
     if (judged.type === "done" && accepts?.(judged.reply.body) === false) verdict = MODE_UNKNOWN;
-    else if (judged.type === "final" && judged.code === "INVALID" && link.knownLevel < sinceLevel)
-      verdict = CALL_UNKNOWN;
+    else if (judged.type === "final" && judged.code === "INVALID" && link.knownLevel < sinceLevel) verdict = CALL_UNKNOWN;
     const isOutdated =
       result.type === "reply" &&
       this.#bound !== undefined &&

@@ -96,6 +96,7 @@ test.each([
       monotonicMs: () => nowMs,
       pause: async () => {},
       movesUntilMs: () => 0,
+      spareCalls: () => 0,
       answers: {},
     });
     const ids: unknown[] = [];

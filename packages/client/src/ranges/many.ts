@@ -8,7 +8,7 @@ import type { OptionGate } from "../options/option-table.ts";
 import { type CallLimits, waitInTime } from "../time/call-time.ts";
 import { type FullKey, type Key, keyOfEntry, showKey, textOfKey } from "../values/key.ts";
 import { snapshot } from "../values/snapshot.ts";
-import type { ScanParts } from "./group-range.ts";
+import type { ScanParts } from "./pages.ts";
 
 /** Options of calls for many keys. */
 export interface ManyOptions {

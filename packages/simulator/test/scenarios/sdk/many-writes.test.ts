@@ -30,7 +30,7 @@ const entriesOf = (count: number, value = 1) =>
 const lww = (at = store) => at.bucket<number>("lww", { mode: "lww" });
 const exact = (at = store) => at.bucket<number>("exact", { mode: "linearizable" });
 const merged = () => store.bucket<number>("merged", { merge: Math.max });
-const BUCKETS = { lww, linearizable: exact } as Record<string, typeof exact>;
+const BUCKETS = { lww, linearizable: exact } as never as Record<string, typeof exact>;
 
 async function connect(name: string, options: Partial<SdkProcessOptions> = {}): Promise<Store> {
   const { world, cluster } = scenario;
@@ -47,12 +47,18 @@ async function begin(options: ScenarioOptions = {}, region?: string): Promise<vo
   await scenario.run(1_000);
 }
 
+async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
+  const found: T[] = [];
+  for await (const item of items) found.push(item);
+  return found;
+}
+
 /** By group and key. */
 async function valuesOf(bucket: {
   entries(): AsyncIterable<{ key: string; group?: string; value: unknown }>;
 }): Promise<Record<string, unknown>> {
-  const all = await done(Array.fromAsync(bucket.entries()));
-  return Object.fromEntries(all.map((e) => [e.group ? `${e.group}/${e.key}` : e.key, e.value]));
+  const found = await done(all(bucket.entries()));
+  return Object.fromEntries(found.map((e) => [e.group ? `${e.group}/${e.key}` : e.key, e.value]));
 }
 
 describe("a linearizable list", () => {
@@ -101,7 +107,7 @@ describe("a linearizable list", () => {
     await begin();
     const copy = store.bucket<number>("copy", { mode: "linearizable" });
     await done(exact().putMany(entriesOf(2)));
-    const entries = await done(Array.fromAsync(exact().entries()));
+    const entries = await done(all(exact().entries()));
     expect(await failureOf(copy.putMany(entries))).toMatchObject({ code: "VERSION_MISMATCH" });
     await done(copy.putMany(entries.map((entry) => ({ ...entry, ifVersion: 0 }))));
     expect(await valuesOf(copy)).toEqual({ k0: 1, k1: 1 });
@@ -145,18 +151,18 @@ describe("deleteMany", () => {
         return (bucket as ReturnType<typeof exact>).putMany([{ key, group, value: 1, ...basis }]);
       };
       await done(Promise.all(NAMES.map(({ key, group }) => write(key, group))));
-      expect(await done(bucket.deleteMany(bucket.group("g").keys()))).toHaveLength(1);
-      expect(await done(Array.fromAsync(bucket.keys()))).toHaveLength(2);
-      expect(await done(bucket.deleteMany(bucket.keys()))).toHaveLength(2);
-      expect(await done(Array.fromAsync(bucket.keys()))).toEqual([]);
+      expect(await done<unknown>(bucket.deleteMany(bucket.group("g").keys()))).toHaveLength(1);
+      expect(await done(all(bucket.keys()))).toHaveLength(2);
+      expect(await done<unknown>(bucket.deleteMany(bucket.keys()))).toHaveLength(2);
+      expect(await done(all(bucket.keys()))).toEqual([]);
     },
   );
 
   it("leaves what was written after an entry was read", async () => {
     await begin();
-    for (const bucket of [merged(), exact()] as ReturnType<typeof exact>[]) {
+    for (const bucket of [merged() as never, exact()] as ReturnType<typeof exact>[]) {
       await done(bucket.putMany(entriesOf(2)));
-      const entries = await done(Array.fromAsync(bucket.entries()));
+      const entries = await done(all(bucket.entries()));
       await done(bucket.put("k1", 2));
       await done(bucket.deleteMany(entries).catch(() => {}));
       expect(await valuesOf(bucket)).toEqual({ k1: 2 });

@@ -43,8 +43,8 @@ export interface CallQueueParts {
 /** The calls of a queue may wait behind one another for this share of their time, and for this long at most. */
 const QUEUE = { share: 0.25, msMax: 1_000 };
 /**
- * A page has at most so many writes, and no more than the nodes do in this time. Other calls wait behind it for about as
- * long. If a node fails, the store has saved enough retries for a whole page.
+ * A page has at most so many writes, and no more than the nodes do in this time. Other calls may wait behind it for
+ * about as long. If a node fails, the store has saved enough retries for a whole page.
  */
 const PAGE = { callsMax: TRAFFIC.sdk.retriesSavedMax / 2, ms: 250 };
 /** The speed that a link is taken to have until it is measured: 2 Mbit/s. */

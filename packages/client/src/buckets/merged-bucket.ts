@@ -193,8 +193,8 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
   }
 
   /**
-   * Deletes many keys, a page at a time. If some fail, the others are still deleted. Then throws a `ManyError`. An entry
-   * that was read with its value is the basis of its delete.
+   * Deletes many keys, a page at a time. If some fail, the others are still deleted. Then throws a `ManyError`. An
+   * entry that was read with its value is the basis of its delete.
    */
   deleteMany(keys: List<Key | KeyEntry>, options: DeleteManyOptions = {}): Promise<Written[]> {
     const writer = this.#writer((key, each, source) => {

@@ -155,8 +155,8 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
   }
 
   /**
-   * Deletes what each entry has seen of its key, a page at a time. Entries that were read fit. For an entry of `keys`, it
-   * deletes what a read finds now. If some deletes fail, the others are still done. Then throws a `ManyError`.
+   * Deletes what each entry has seen of its key, a page at a time. Entries that were read fit. For an entry of `keys`,
+   * it deletes what a read finds now. If some deletes fail, the others are still done. Then throws a `ManyError`.
    */
   deleteMany(
     entries: List<(KeyEntry & Seen) | LiveKey>,

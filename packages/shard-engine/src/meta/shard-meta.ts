@@ -130,8 +130,8 @@ export class ShardMeta {
   }
 
   /**
-   * All versions that the dropped linearizable keys of the partition ever had are lower than those of this epoch. 0: none
-   * was dropped.
+   * All versions that the dropped linearizable keys of the partition ever had are lower than those of this epoch. 0:
+   * none was dropped.
    *
    * When the row of a deleted key is dropped, nobody knows any more which versions the key had. A write that is sent
    * again may have made one of them. So each partition keeps the epoch up to which this is possible. A replica that

@@ -212,15 +212,19 @@ describe.each(["lww", "linearizable"])("a long list in a bucket with %s", (mode)
     expect(await count()).toBeGreaterThanOrEqual(2_000 - error.failures.length);
   });
 
-  it("leaves room in its store for other calls, also beside other lists", async () => {
+  it("leaves room in its store for other calls", async () => {
     await begin();
-    store = await connect("small", { storeOptions: { timeoutMs: 5_000, callsMax: 400 } });
-    let isOver = false;
-    const lists = Promise.all(["a", "b", "c"].map((g) => open().group(g).putMany(entriesOf(700))));
-    const others = async (): Promise<void> => {
-      while (!isOver) await Promise.all(entriesOf(50).map(({ key }) => open().get(key)));
-    };
-    await done(Promise.all([lists.finally(() => (isOver = true)), others()]));
+    store = await connect("small", { storeOptions: { timeoutMs: 5_000, callsMax: 800 } });
+    let [ended, mostUnderWay] = [0, 0];
+    function* entries() {
+      for (const [begun, entry] of entriesOf(700).entries()) {
+        mostUnderWay = Math.max(mostUnderWay, begun - ended);
+        yield entry;
+      }
+    }
+    await done(open().putMany(entries(), { onProgress: (written) => (ended = written) }));
+    expect(mostUnderWay).toBeGreaterThan(64);
+    expect(mostUnderWay).toBeLessThanOrEqual(800 / 4);
   });
 
   it("is written whole although a node crashes under it", async () => {

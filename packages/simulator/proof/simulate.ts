@@ -29,6 +29,7 @@ const FEATURES = {
   transactions: true,
   backup: true,
   indexes: true,
+  pages: true,
   listings: true,
   numbers: true,
 };

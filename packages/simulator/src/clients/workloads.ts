@@ -12,6 +12,7 @@ import { lifecycle } from "./lifecycle/lifecycle.ts";
 import { linearizable } from "./linearizable-clients.ts";
 import { listings } from "./listing-clients.ts";
 import { numbers } from "./numbers.ts";
+import { pages } from "./pages.ts";
 import { ranges } from "./range-clients.ts";
 import { sdk } from "./sdk-clients.ts";
 import { transactions } from "./transactions/transactions.ts";
@@ -42,6 +43,7 @@ export const WORKLOADS = {
   largeValues,
   crowds,
   lwwUpdates,
+  pages,
   listings,
   numbers,
 } as const;

@@ -295,6 +295,17 @@ export const WRITING_CALLS: Readonly<Record<string, WritingCall>> = {
     numbers(at).increment(at.key, 1, given),
   ),
   "RawBucket.increment": own(COUNTED, (at, given) => raw("exact", at).increment(at.key, 1, given)),
+  "LinearizableBucket.putMany": own(
+    EXACT,
+    (at, given) =>
+      scribbling((value) => ofEntry(exact(at).putMany([{ key: at.key, value, ...given }]))),
+    IN_LIST,
+  ),
+  "LinearizableBucket.deleteMany": own(
+    EXACT,
+    (at, given) => ofEntry(exact(at).deleteMany([{ key: at.key, ...given }])),
+    IN_LIST,
+  ),
   "LinearizableBucket.update": {
     stage: EXACT,
     ids: "errors",

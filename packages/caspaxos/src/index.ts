@@ -15,6 +15,7 @@ export {
   coversMajorities,
   LINEARIZABLE_RULES,
   majorityOf,
+  type NodeGroup,
   type ReplicaStanding,
 } from "./linearizable/rules.ts";
 export { jsonValuesOfState, STATE_FORM, summaryOf } from "./linearizable/state-summary.ts";

@@ -281,7 +281,12 @@ const readLinearizableKey: fc.Arbitrary<ReadLinearizableCommand> = fc.record({
 });
 const linearizableRead: fc.Arbitrary<LinearizableRead> = fc.oneof(
   refused,
-  fc.record({ type: fc.constant("key" as const), accepted: proposal, epoch }),
+  fc.record({
+    type: fc.constant("key" as const),
+    accepted: proposal,
+    isDormant: fc.boolean(),
+    epoch,
+  }),
 );
 const scanResult: fc.Arbitrary<ScanResult> = fc.oneof(
   refused,

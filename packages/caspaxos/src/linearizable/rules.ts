@@ -144,19 +144,19 @@ export const LINEARIZABLE_RULES = {
   },
 
   /**
-   * Rule 7 has an exception, so that a range need not write all its keys after each change of the ring. A ballot of an
-   * older epoch may be returned if every primary has accepted it, and has `promised` nothing in the present epoch.
-   * Every later round then builds on it.
+   * Rule 7 has an exception, so that a new epoch does not make every read write. A ballot of an older epoch may be
+   * returned if every primary has accepted it, and the key is dormant at each. Every later round then builds on it.
    *
    * With only a majority, a higher ballot that does not build on it can be chosen. With a promise, a round can go on
    * from what its replica had before a copy came.
    */
-  isUnanimous(
-    primaries: readonly NodeId[],
-    alike: NodeGroup,
-    hasPromised: (node: NodeId) => boolean,
-  ): boolean {
-    return primaries.every((node) => alike.has(node) && !hasPromised(node));
+  isUnanimous(primaries: readonly NodeId[], alike: NodeGroup, dormant: NodeGroup): boolean {
+    return primaries.every((node) => alike.has(node) && dormant.has(node));
+  },
+
+  /** A key is *dormant* at a replica that has promised nothing for it in the present epoch. */
+  isDormant(promised: Ballot, epoch: number): boolean {
+    return this.epochOf(promised) < epoch;
   },
 
   /**

@@ -231,9 +231,10 @@ export class ClusterLinearizableReplicas implements LinearizableReplicas {
 }
 
 function toldIn(result: LinearizableResult): AcceptedRead {
-  return { type: "accepted", accepted: acceptedFromWire(result) };
+  return { type: "accepted", accepted: acceptedFromWire(result), isDormant: result.dormant };
 }
 
 function acceptedOf(read: LinearizableRead): AcceptedRead {
-  return read.type === "key" ? { type: "accepted", accepted: read.accepted } : read;
+  if (read.type !== "key") return read;
+  return { type: "accepted", accepted: read.accepted, isDormant: read.isDormant };
 }

@@ -1,3 +1,4 @@
+import { compareBallots } from "@coterie/caspaxos";
 import { compareBytes, type NodeId } from "@coterie/core";
 import type { LinearizableBucket, RingView } from "@coterie/hash-ring";
 import { type Layout, layoutsOf } from "@coterie/hash-ring/internal";
@@ -57,6 +58,8 @@ interface Page {
 /** A key that this replica had before it recovers. */
 interface OwnKey extends Pick<ScannedLinearizableKey, "rowKey" | "ballot"> {
   readonly layout: Layout;
+  /** The newest state that a source has. It is older than this one. */
+  theirs?: AcceptedKey;
 }
 
 const SMALL_STATE_BYTES = 256;
@@ -181,9 +184,10 @@ export class LinearizableCopier {
    * Brings back the linearizable keys of a partition that this replica may have lost. With an obstacle, the recovery
    * has to go on.
    *
-   * What is here already stays, unless enough whole replicas say that the key was dropped. `acceptsLoss`: an operator
-   * lets the recovery end although there are too few of them. It then also reads those that are recovering, and keeps
-   * the newest state of each key that any of them has.
+   * What is here already stays, unless enough whole replicas show that it was never chosen, or was dropped.
+   *
+   * `acceptsLoss`: an operator lets the recovery end although there are too few of them. It then also reads those that
+   * are recovering, and keeps the newest state of each key that any of them has.
    */
   async recover(partition: number, acceptsLoss: boolean): Promise<Obstacle | undefined> {
     const { self, cluster } = this.#parts;
@@ -192,7 +196,13 @@ export class LinearizableCopier {
     if (linearizable === undefined) return undefined;
     const ownOnly = new Map<string, OwnKey>();
     const onPage = (keys: readonly AcceptedKey[]): undefined => {
-      for (const each of keys) ownOnly.delete(keyOf(each));
+      for (const each of keys) {
+        const own = ownOnly.get(keyOf(each));
+        if (own === undefined || each.ballot === undefined) continue;
+        if (compareBallots(each.ballot, own.ballot) >= 0) ownOnly.delete(keyOf(each));
+        else if (!own.theirs || compareBallots(each.ballot, own.theirs.ballot!) > 0)
+          own.theirs = each;
+      }
     };
     const taken: TakenStates = new Set();
     const isOneByOne = (): boolean => this.#areStatesLarge;
@@ -222,7 +232,7 @@ export class LinearizableCopier {
     for (const { layout, others, required, survivors, isLossAccepted } of groups) {
       const readsAll = acceptsLoss || isLossAccepted;
       let missing = required - (await whole.read(others, required));
-      if (missing <= 0) await this.#forget(epoch, layout, ownOnly);
+      if (missing <= 0) await this.#forget(ring, partition, layout, ownOnly);
       else if (readsAll) {
         missing = survivors.length - (await all.read(survivors, survivors.length));
       }
@@ -248,13 +258,15 @@ export class LinearizableCopier {
     return "damaged linearizable keys were dropped: their partition has to recover anew";
   }
 
-  /** Deletes the keys of this layout that no other replica has, unless they were written since the loss. */
+  /** Replaces the keys of this layout by what the sources have, if anything, unless they were written since the loss. */
   async #forget(
-    epoch: number,
+    ring: RingView,
+    partition: number,
     layout: Layout,
     ownOnly: ReadonlyMap<string, OwnKey>,
   ): Promise<void> {
     const { store } = this.#parts;
+    const { epoch, linearizable = [] } = ring.record;
     const keys = [...ownOnly.values()].filter((each) => each.layout === layout);
     for (let at = 0; at < keys.length; at += FORGOTTEN_AT_ONCE) {
       const writes = keys.slice(at, at + FORGOTTEN_AT_ONCE).map(({ rowKey, ballot }) => {
@@ -263,6 +275,10 @@ export class LinearizableCopier {
       });
       const failed = (await Promise.all(writes)).find(({ type }) => type === "failed");
       if (failed?.type === "failed") throw new StoreFailure(failed.detail);
+    }
+    for (const { theirs } of keys) {
+      if (theirs !== undefined && !(await this.#take(theirs, ring, partition, linearizable)))
+        throw new StoreFailure("a linearizable key could not be stored");
     }
   }
 

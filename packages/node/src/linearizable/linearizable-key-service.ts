@@ -233,7 +233,9 @@ const NOTHING = new Uint8Array(0);
 
 function readToWire(read: LinearizableRead): LinearizableResult {
   if (read.type === "refused") return refused(read);
-  return resultToWire(read.epoch, { type: "told", accepted: read.accepted });
+  const result = resultToWire(read.epoch, { type: "told", accepted: read.accepted });
+  result.dormant = read.isDormant;
+  return result;
 }
 
 function refused(refusal: Refused): LinearizableResult {

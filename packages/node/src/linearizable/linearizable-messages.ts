@@ -69,6 +69,7 @@ export function resultToWire(
     detail: "",
     state: NOTHING,
     droppedBefore: 0,
+    dormant: false,
   };
   if (reply.type === "outvoted") result.outvotedBy = ballotToWire(reply.promised);
   if (reply.type === "promise") result.droppedBefore = reply.droppedBefore ?? 0;

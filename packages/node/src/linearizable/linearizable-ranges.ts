@@ -333,17 +333,14 @@ function judge(
 ): PageKey | undefined {
   const ballots = new Map<NodeId, Ballot | undefined>();
   for (const [node, listed] of held) ballots.set(node, listed?.ballot);
-  const { isReadable, ballot } = readVerdict(placement, n, ballots)!;
+  const dormant = { has: (node: NodeId) => held.get(node)?.hasPromised === false };
+  const {
+    isReadable: isChosen,
+    ballot,
+    needsAll: isOld,
+  } = readVerdict(placement, n, ballots, dormant)!;
   const hasIt = (listed: ListedKey | undefined): listed is ListedKey =>
     listed !== undefined && compareBallots(listed.ballot, ballot!) === 0;
-  const isOld = LINEARIZABLE_RULES.epochOf(ballot!) < placement.epoch;
-  const isChosen = isOld
-    ? LINEARIZABLE_RULES.isUnanimous(
-        nodesOf(placement.writeGroups),
-        { has: (node) => hasIt(held.get(node)) },
-        (node) => held.get(node)!.hasPromised,
-      )
-    : isReadable;
   if (!isChosen) return { key, state: undefined, isOld };
   for (const listed of held.values()) {
     if (!hasIt(listed)) continue;

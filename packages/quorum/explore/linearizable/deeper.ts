@@ -14,10 +14,7 @@ const settings: readonly (readonly [title: string, setting: Setting])[] = [
     { changesOf: [1, 0], reads: 1, losses: 1, restores: true, repairs: true },
   ],
   ["two changes and two reads after an accepted loss", { ...ALL_LOST, reads: 2 }],
-  [
-    "two changes, a page and a new epoch",
-    { changesOf: [1, 1], reads: 1, pages: true, steps: 1, repairs: true },
-  ],
+  ["two changes, a read and a new epoch", { changesOf: [1, 1], reads: 1, steps: 1, repairs: true }],
   ["two changes and a ring change", { changesOf: [1, 1], changes: true }],
 ];
 

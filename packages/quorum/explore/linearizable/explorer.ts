@@ -31,7 +31,7 @@ const FIRST: World = {
     row: EMPTY_LINEARIZABLE_ROW,
     recovery: undefined,
     read: [],
-    found: false,
+    found: undefined,
     accepts: false,
     gained: [],
   })),

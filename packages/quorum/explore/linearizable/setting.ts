@@ -5,8 +5,6 @@ export interface Setting {
   /** How many rounds a coordinator may begin for one change. Default 1. */
   readonly rounds?: number;
   readonly reads?: number;
-  /** The reads are those of a page, which also returns a ballot of an older epoch if it is unanimous. */
-  readonly pages?: boolean;
   /** Disks that are lost. */
   readonly losses?: number;
   /** An old copy may take the place of a lost disk. */
@@ -36,6 +34,8 @@ export interface Setting {
   readonly readsInAnyEpoch?: boolean;
   /** Rule 6: a recovery keeps what only an old copy of the disk has. */
   readonly keepsOldCopies?: boolean;
+  /** Rule 6: a recovery keeps an old proposal that is higher than those of all its sources. */
+  readonly keepsNewerCopies?: boolean;
   /** Rule 9: a majority is enough to drop a deleted key. */
   readonly dropsByMajority?: boolean;
 

@@ -285,6 +285,35 @@ export const WITHOUT: readonly WithoutRule[] = [
     kept: { keepsOldCopies: false },
   },
   {
+    rule: "6: a recovery replaces an old proposal that is higher than those of its sources",
+    setting: {
+      changesOf: [1, 1],
+      reads: 2,
+      losses: 2,
+      restores: true,
+      repairs: true,
+      epochsMax: 3,
+      keepsNewerCopies: true,
+      already: [
+        ...prepared("1.1 of p0", "a", "A", "B"),
+        ...accepted("1.1 of p0", "A"),
+        ...prepared("1.1 of p1", "c", "B", "C"),
+        ...accepted("1.1 of p1", "C"),
+        "C loses its disk, and hears of epoch 1",
+        "epoch 2 is a step for C",
+        ...serve(2, "A", "B", "C"),
+        "B reads A, and takes ballot 1.1 of p0",
+        "C reads A, and takes ballot 1.1 of p0",
+        "C reads B: it has recovered",
+        "a read begins in epoch 2",
+        ...["A", "B", "C"].map((node) => `${node} tells the reader of ballot 1.1 of p0`),
+        `the read returns "a"`,
+        "C gets an old disk with ballot 1.1 of p1, and hears of epoch 2",
+      ],
+    },
+    kept: { keepsNewerCopies: false },
+  },
+  {
     rule: "7: a read returns what a majority has accepted with one ballot",
     instead: { isReadable: () => true },
     setting: {
@@ -313,12 +342,11 @@ export const WITHOUT: readonly WithoutRule[] = [
     },
   },
   {
-    rule: "7: a page returns an older ballot only if no primary has promised a round since",
+    rule: "7: a read returns an older ballot only if no primary has promised a round since",
     instead: { isUnanimous: (primaries, alike) => primaries.every((node) => alike.has(node)) },
     setting: {
       changesOf: [1, 1],
       reads: 1,
-      pages: true,
       steps: 1,
       repairs: true,
       already: [
@@ -333,13 +361,12 @@ export const WITHOUT: readonly WithoutRule[] = [
   {
     rule: "7: and only if all primaries have it",
     instead: {
-      isUnanimous: (primaries, alike, hasPromised) =>
-        primaries.filter((node) => alike.has(node) && !hasPromised(node)).length >= 2,
+      isUnanimous: (primaries, alike, dormant) =>
+        primaries.filter((node) => alike.has(node) && dormant.has(node)).length >= 2,
     },
     setting: {
       changesOf: [1, 1],
       reads: 2,
-      pages: true,
       steps: 1,
       repairs: true,
       already: [

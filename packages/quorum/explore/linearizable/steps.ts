@@ -1,4 +1,5 @@
 // Every event that can happen next to one linearizable key. Replicas and coordinators decide by the shipped functions.
+import { compareBallots, type LinearizableProposal } from "@coterie/caspaxos";
 import {
   EMPTY_LINEARIZABLE_ROW,
   isDroppable,
@@ -13,7 +14,6 @@ import {
   isChosen,
   type LinearizablePlacement,
   newBallot,
-  nodesOf,
   preparedState,
   promisedBallot,
   readVerdict,
@@ -140,7 +140,7 @@ function* replicaSteps(world: World, node: Node, setting: Setting): Generator<St
   for (let epoch = replica.epoch + 1; epoch <= newest; epoch++) {
     yield [
       () => `${node} serves under epoch ${epoch}`,
-      withReplica(world, node, { epoch, read: [], found: false, accepts: false }),
+      withReplica(world, node, { epoch, read: [], found: undefined, accepts: false }),
     ];
   }
   const { row, recovery } = replica;
@@ -175,7 +175,7 @@ function* losses(world: World, node: Node, setting: Setting): Generator<Step> {
   for (let epoch = 1; epoch <= newestOf(world); epoch++) {
     if (!others.some((other) => other.epoch === epoch)) continue;
     const recovery = setting.takesEpochOfOthers === true ? epoch + 1 : 0;
-    const reading = { read: [], found: false, accepts: false };
+    const reading = { read: [], found: undefined, accepts: false };
     const after = { epoch, recovery, ...reading, gained: before.gained };
     const world2 = { ...world, lost: world.lost + 1 };
     yield [
@@ -194,6 +194,13 @@ function* losses(world: World, node: Node, setting: Setting): Generator<Step> {
       ];
     }
   }
+}
+
+function isNewer(
+  a: LinearizableProposal | undefined,
+  b: LinearizableProposal | undefined,
+): boolean {
+  return a !== undefined && (b === undefined || compareBallots(a.ballot, b.ballot) > 0);
 }
 
 /** `node` reads what `source` has accepted: to recover, to gain the partition, or in a repair. */
@@ -222,19 +229,25 @@ function* copies(world: World, node: Node, source: Node, setting: Setting): Gene
   if (!recovers && !gains && (taken === undefined || setting.repairs !== true)) return;
   const read = recovers ? [...replica.read, source].sort() : replica.read;
   const isWhole = recovers && read.length >= LINEARIZABLE_RULES.sourcesNeeded(group, N);
-  const found = recovers && (replica.found || accepted !== undefined);
+  const found = recovers && isNewer(accepted, replica.found) ? accepted : replica.found;
   const accepts = recovers && (replica.accepts || isLossy);
+  const isOwnOnly =
+    found === undefined ||
+    (setting.keepsNewerCopies !== true && isNewer(replica.row.accepted, found));
   const isDropped =
     isWhole &&
-    !found &&
+    isOwnOnly &&
     !accepts &&
     setting.keepsOldCopies !== true &&
     isForgotten(replica.row, standing);
+  const instead = found && takeCopy(EMPTY_LINEARIZABLE_ROW, found, replica.epoch, standing);
   const after = withReplica(world, node, {
-    row: isDropped ? EMPTY_LINEARIZABLE_ROW : (taken ?? replica.row),
+    row: isDropped
+      ? ((instead as Replica["row"] | undefined) ?? EMPTY_LINEARIZABLE_ROW)
+      : (taken ?? replica.row),
     gained: gains ? [...replica.gained, source].sort() : replica.gained,
     ...(isWhole
-      ? { recovery: undefined, read: [], found: false, accepts: false }
+      ? { recovery: undefined, read: [], found: undefined, accepts: false }
       : { read, found, accepts }),
   });
   const what = taken === undefined ? "" : `, and takes ballot ${nameOf(accepted?.ballot)}`;
@@ -421,7 +434,7 @@ function* readerSteps(world: World, setting: Setting): Generator<Step> {
   if (reader === undefined) {
     if (world.reads >= (setting.reads ?? 0)) return;
     for (let epoch = 1; epoch <= newestOf(world); epoch++) {
-      const begun = { epoch, held: [], promised: [], since: world.told.length };
+      const begun = { epoch, held: [], dormant: [], since: world.told.length };
       yield [
         () => `a read begins in epoch ${epoch}`,
         { ...world, reader: begun, reads: world.reads + 1 },
@@ -436,25 +449,18 @@ function* readerSteps(world: World, setting: Setting): Generator<Step> {
     if ("type" in told) continue;
     const answer = [node, told.accepted?.ballot] as const;
     const held = [...reader.held, answer].sort(([a], [b]) => (a < b ? -1 : 1));
-    const hasPromised =
-      setting.pages === true && LINEARIZABLE_RULES.epochOf(replica.row.promised) >= reader.epoch;
-    const promised = hasPromised ? [...reader.promised, node].sort() : reader.promised;
+    const isDormant =
+      told.accepted !== undefined && LINEARIZABLE_RULES.isDormant(told.promised, reader.epoch);
+    const dormant = isDormant ? [...reader.dormant, node].sort() : reader.dormant;
     yield [
       () => `${node} tells the reader of ballot ${nameOf(told.accepted?.ballot)}`,
-      { ...world, reader: { ...reader, held, promised } },
+      { ...world, reader: { ...reader, held, dormant } },
     ];
   }
   const placement = placementOf(world, reader.epoch);
-  const read = readVerdict(placement, N, new Map(reader.held));
-  if (read === undefined) return;
+  const read = readVerdict(placement, N, new Map(reader.held), new Set(reader.dormant));
+  if (read?.isReadable !== true) return;
   const { ballot } = read;
-  const isUnanimous = (): boolean =>
-    LINEARIZABLE_RULES.isUnanimous(
-      nodesOf(placement.writeGroups),
-      new Set(reader.held.filter(([, each]) => nameOf(each) === nameOf(ballot)).map(([id]) => id)),
-      (node) => reader.promised.includes(node as Node),
-    );
-  if (!read.isReadable && !(setting.pages === true && isUnanimous())) return;
   const found = world.sent.find(({ proposal }) => nameOf(proposal.ballot) === nameOf(ballot));
   const value = ballot === undefined ? world.gone : valueIn(found?.proposal);
   yield [

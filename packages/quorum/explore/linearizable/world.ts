@@ -22,8 +22,8 @@ export interface Replica {
   readonly recovery: number | undefined;
   /** The replicas that it has read since its epoch began, while it recovers. */
   readonly read: readonly Node[];
-  /** One of them has the key. */
-  readonly found: boolean;
+  /** The newest proposal that one of them has. */
+  readonly found: LinearizableProposal | undefined;
   /** One of them was recovering itself. */
   readonly accepts: boolean;
   /** The old owners that it has read since the ring change began. */
@@ -49,8 +49,8 @@ export interface Proposer {
 export interface Reader {
   readonly epoch: number;
   readonly held: readonly (readonly [Node, Ballot | undefined])[];
-  /** Those of them that had promised a round of this epoch. Only a page asks for that. */
-  readonly promised: readonly Node[];
+  /** Those of them at which the key was dormant. */
+  readonly dormant: readonly Node[];
   readonly since: number;
 }
 
@@ -128,7 +128,7 @@ function keptKey<Part extends object>(part: Part, make: (part: Part) => string):
 }
 
 const ofReplica = ({ epoch, row, recovery, read, found, accepts, gained }: Replica): string =>
-  `${epoch},${short(row.promised)},${short(row.accepted?.ballot)},${recovery},${read.join("")}${found ? "+" : ""}${accepts ? "!" : ""},${gained.join("")};`;
+  `${epoch},${short(row.promised)},${short(row.accepted?.ballot)},${recovery},${read.join("")}${short(found?.ballot)}${accepts ? "!" : ""},${gained.join("")};`;
 
 const ofPairs = (pairs: readonly (readonly [Node, Ballot | undefined])[]): string =>
   pairs.map(([node, ballot]) => node + short(ballot)).join("");
@@ -142,8 +142,8 @@ const ofProposer = (each: Proposer): string => {
 const ofSent = ({ epoch, proposal }: Sent): string =>
   `${epoch}${short(proposal.ballot)}${valueIn(proposal)};`;
 
-const ofReader = ({ epoch, since, held, promised }: Reader): string =>
-  `r${epoch}${since}${ofPairs(held)}${promised.join("")}`;
+const ofReader = ({ epoch, since, held, dormant }: Reader): string =>
+  `r${epoch}${since}${ofPairs(held)}${dormant.join("")}`;
 
 /** Two moments with the same key have the same future. */
 export function keyOf(world: World): string {

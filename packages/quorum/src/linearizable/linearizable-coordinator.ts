@@ -46,6 +46,8 @@ const MEMORY_BYTES = 64 << 20;
 const LATENCY_MS_MIN = 5;
 /** A read waits this many times as long for replicas whose states differ. Then it lets a round decide. */
 const PATIENCE = 10;
+/** The further calls of this many reads of a dormant key cost about as much as a round. */
+const RENEWAL = { afterReads: 32, withinMs: 5_000 };
 
 /**
  * Coordinates the requests for linearizable keys on one node. Any primary of a key may do this, and several may at the
@@ -57,6 +59,7 @@ export class LinearizableCoordinator {
   readonly #tools: RoundTools;
   readonly #keys = new TransientMap<string, LinearizableRounds>();
   readonly #quietReads: SharedReads<QuietRead, ReadOutcome | undefined>;
+  #dormantReads: Uint8Array | undefined;
   #isStopped = false;
 
   constructor(
@@ -192,8 +195,8 @@ export class LinearizableCoordinator {
   }
 
   /**
-   * Answers the read if a majority has accepted the same state in this epoch. Otherwise a round makes sure that some
-   * state is chosen, and returns that.
+   * Answers the read if the replicas agree (rule 7). Otherwise a round makes sure that some state is chosen, and
+   * returns that.
    */
   #readAtOnce(
     key: LinearizableKey,
@@ -234,12 +237,26 @@ export class LinearizableCoordinator {
         coordinator: this.#ports.replicas.self,
       };
       request.answer({ type: "ok", state, receipt });
+      if (found.isDormant && state?.content !== undefined) this.#renewIfHot(key);
     } else if (request.onUnsettled !== undefined) {
       request.onUnsettled();
     } else {
       request.needsRound = true;
       this.#roundsOf(key).add(request);
     }
+  }
+
+  /**
+   * A dormant key costs each read a call to every primary. So a key that is read often gets a round, for which nobody
+   * waits. Keys share their counts by the hash with which a row begins.
+   */
+  #renewIfHot(key: LinearizableKey): void {
+    this.#dormantReads ??= new Uint8Array(1 << 16);
+    const at = (key.rowKey[2]! << 8) | key.rowKey[3]!;
+    if (++this.#dormantReads[at]! < RENEWAL.afterReads) return;
+    this.#dormantReads[at] = 0;
+    const own = { rowKey: key.rowKey.slice(), n: key.n };
+    void this.chooseAgain(own, 0, this.#ports.clock.monotonicMs() + RENEWAL.withinMs);
   }
 
   /** Twice the time in which all primaries but the slowest usually answer, and at least 10 ms. */

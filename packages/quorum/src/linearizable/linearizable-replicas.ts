@@ -18,7 +18,13 @@ export type NoAnswer = ReplicaRefused | Unanswered;
 
 /** What a replica has accepted last. */
 export type AcceptedRead =
-  { readonly type: "accepted"; readonly accepted: LinearizableProposal | undefined } | NoAnswer;
+  | {
+      readonly type: "accepted";
+      readonly accepted: LinearizableProposal | undefined;
+      /** It has promised nothing for the key in the present epoch. If it does not say so, the read may take a round. */
+      readonly isDormant?: boolean;
+    }
+  | NoAnswer;
 
 export interface ReplicaCallOptions {
   readonly epoch: number;

@@ -19,13 +19,18 @@ export type Found =
       /** Undefined: the key was never written, or its delete was collected. */
       readonly state: LinearizableState | undefined;
       readonly acknowledged: readonly NodeId[];
+      /** The state is of an older epoch, so all primaries had to answer. */
+      readonly isDormant: boolean;
     }
   /** Too few replicas have the same state, or can say so. Only a round can tell. */
   | { readonly type: "unsettled" };
 
 export interface MajorityReadParts {
   readonly clock: Pick<Clock, "nowMs">;
-  readonly replicas: Pick<LinearizableReplicas, "self" | "lateness" | "rank" | "readAcceptedFor">;
+  readonly replicas: Pick<
+    LinearizableReplicas,
+    "self" | "lateness" | "rank" | "readAcceptedFor" | "roundTripMs"
+  >;
   readonly key: LinearizableKey;
   readonly placement: LinearizablePlacement;
   /** No replica is waited for any longer than this. On the monotonic clock, in milliseconds. */
@@ -35,10 +40,15 @@ export interface MajorityReadParts {
 }
 
 const UNSETTLED: Found = { type: "unsettled" };
+/** A read of a dormant key may take this many times as long as that of any other key. */
+const FARTHER = 1.25;
 
 /**
  * Reads a key without a round. That works if a majority has accepted the same state in this epoch. It asks as many
  * primaries as are needed for that, this node first, and only the first one for the state itself.
+ *
+ * A state of an older epoch needs the answers of all primaries. If one of them is late or far away, a round is better,
+ * because the reads after it do without that primary.
  */
 export class MajorityRead {
   readonly #parts: MajorityReadParts;
@@ -47,6 +57,7 @@ export class MajorityRead {
   /** The one that is asked for the state. */
   readonly #teller: NodeId;
   readonly #ballots = new Map<NodeId, Ballot | undefined>();
+  #dormant: Set<NodeId> | undefined;
   #told: LinearizableProposal | undefined;
   readonly #failed: NodeId[] = [];
   #open = 0;
@@ -109,7 +120,7 @@ export class MajorityRead {
     const read = replicas.readAcceptedFor(node, key, want, options, onRead);
     if (read === undefined) return;
     // An answer from memory is taken at once if another one is still needed. So `onFound` never comes within `begin`.
-    if (read.type === "accepted" && this.#open > 1) onRead(read);
+    if (read.type === "accepted" && !read.isDormant && this.#open > 1) onRead(read);
     else listenTo(Promise.resolve(read), onRead);
   }
 
@@ -119,19 +130,33 @@ export class MajorityRead {
     if (answer.type === "accepted") {
       if (node === this.#teller) this.#told = answer.accepted;
       this.#ballots.set(node, answer.accepted?.ballot);
+      if (answer.isDormant) this.#dormant = (this.#dormant ?? new Set<NodeId>()).add(node);
       const { placement, key } = this.#parts;
-      const verdict = readVerdict(placement, key.n, this.#ballots);
+      const verdict = readVerdict(placement, key.n, this.#ballots, this.#dormant);
       if (verdict?.isReadable === true) {
         this.#end(this.#foundWith(verdict.ballot));
         return;
       }
-      if (verdict !== undefined) this.askOthers();
+      if (answer.isDormant && this.#isRestFarther()) {
+        this.#end(UNSETTLED);
+        return;
+      }
+      if (verdict !== undefined || answer.isDormant) this.askOthers();
     } else {
       this.#failed.push(node);
       this.askOthers();
     }
     if (this.#hasEnded) return;
     if (this.#open === 0 || !this.#isPossible() || this.#isRoundQuicker()) this.#end(UNSETTLED);
+  }
+
+  /** Whether a primary that was not asked is much farther away than all that were. */
+  #isRestFarther(): boolean {
+    const { replicas } = this.#parts;
+    const tripMs = (nodes: readonly NodeId[]): number =>
+      Math.max(0, ...nodes.map((node) => replicas.roundTripMs(node)));
+    const restMs = tripMs(this.#others);
+    return restMs > 0 && restMs > FARTHER * tripMs([...this.#ballots.keys(), ...this.#awaited]);
   }
 
   /** Whether a majority could still answer. */
@@ -145,7 +170,8 @@ export class MajorityRead {
   /** The state that a majority has accepted with this ballot, if the first replica has told the same one. */
   #foundWith(ballot: Ballot | undefined): Found {
     const acknowledged = [...this.#ballots.keys()];
-    if (ballot === undefined) return { type: "settled", state: undefined, acknowledged };
+    const isDormant = this.#dormant?.size === acknowledged.length;
+    if (ballot === undefined) return { type: "settled", state: undefined, acknowledged, isDormant };
     const told = this.#told;
     if (told?.ballot.counter !== ballot.counter || told.ballot.proposer !== ballot.proposer) {
       return UNSETTLED;
@@ -155,7 +181,7 @@ export class MajorityRead {
     const expires = state?.content?.expiresAtMs !== undefined;
     const isUsable =
       state !== undefined && !(expires && isExpired(state, this.#parts.clock.nowMs()));
-    return isUsable ? { type: "settled", state, acknowledged } : UNSETTLED;
+    return isUsable ? { type: "settled", state, acknowledged, isDormant } : UNSETTLED;
   }
 
   #end(found: Found): void {

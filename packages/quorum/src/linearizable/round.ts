@@ -5,6 +5,7 @@ import {
   coversMajorities,
   LINEARIZABLE_RULES,
   type LinearizableProposal,
+  type NodeGroup,
 } from "@coterie/caspaxos";
 import type { NodeId } from "@coterie/core";
 import type { Placement } from "../replicas.ts";
@@ -74,24 +75,40 @@ export function isChosen(
   return LINEARIZABLE_RULES.isChosen(writeGroups, accepted, n);
 }
 
+/** What the answers of a majority say about a key. */
+export interface ReadVerdict {
+  /** The highest one. Undefined: no replica has accepted anything. */
+  readonly ballot: Ballot | undefined;
+  /** False if the state must first be chosen again. */
+  readonly isReadable: boolean;
+  /** The ballot is of an older epoch, and becomes readable if the remaining primaries give the same answer. */
+  readonly needsAll: boolean;
+}
+
+const NOBODY: NodeGroup = new Set();
+
 /**
- * What a read may return at once, given the ballots that replicas have accepted (undefined: none). The result is
- * undefined while answers are missing. `isReadable` is false if the state must first be chosen again.
+ * What a read may return at once (rule 7), given the ballots that replicas have accepted (undefined: none), and those
+ * replicas at which the key is dormant. The result is undefined while the answers of a majority are missing.
  */
 export function readVerdict(
   { epoch, writeGroups }: LinearizablePlacement,
   n: number,
   held: ReadonlyMap<NodeId, Ballot | undefined>,
-): { readonly isReadable: boolean; readonly ballot: Ballot | undefined } | undefined {
+  dormant: NodeGroup = NOBODY,
+): ReadVerdict | undefined {
   if (!coversMajorities(writeGroups, held, n)) return undefined;
-  let highest: Ballot | undefined;
-  for (const ballot of held.values()) {
-    if (ballot === undefined) continue;
-    if (highest === undefined || compareBallots(ballot, highest) > 0) highest = ballot;
+  let ballot: Ballot | undefined;
+  for (const each of held.values()) {
+    if (each === undefined) continue;
+    if (ballot === undefined || compareBallots(each, ballot) > 0) ballot = each;
   }
-  const alike = { has: (id: NodeId) => held.has(id) && areAlike(held.get(id), highest) };
-  const isReadable = LINEARIZABLE_RULES.isReadable(writeGroups, alike, n, highest, epoch);
-  return { isReadable, ballot: highest };
+  const alike = { has: (id: NodeId) => held.has(id) && areAlike(held.get(id), ballot) };
+  const isReadable =
+    LINEARIZABLE_RULES.isReadable(writeGroups, alike, n, ballot, epoch) ||
+    LINEARIZABLE_RULES.isUnanimous(nodesOf(writeGroups), alike, dormant);
+  const needsAll = !isReadable && LINEARIZABLE_RULES.isUnanimous([...held.keys()], alike, dormant);
+  return { ballot, isReadable, needsAll };
 }
 
 export function areAlike(a: Ballot | undefined, b: Ballot | undefined): boolean {

@@ -1,7 +1,9 @@
+import { COUNTERS } from "@coterie/caspaxos";
 import { VirtualTime } from "@coterie/core/testing";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { mintOf, ROW, ringOf, start, values } from "../../test/fixture.ts";
+import type { LinearizableRead } from "../commands/linearizable-commands.ts";
 import type { ReadCommand, ReadResult, WriteCommand } from "../commands/shard-commands.ts";
 import { promisedWrite } from "../commands/shard-listeners.ts";
 import { LocalMailbox } from "../local/local-mailbox.ts";
@@ -48,6 +50,31 @@ describe("a cache of committed rows", () => {
     const result = await read();
     expect(cache.hits).toBe(1);
     expect(result.type === "row" && values(result.versions)).toEqual(["x"]);
+  });
+
+  test("says that a linearizable key is dormant only until it has a promise", async () => {
+    const { time, write, cache } = open();
+    const key = { rowKey: ROW, n: 3 };
+    const vote = (step: "prepare" | "accept", epoch: number) => {
+      const ballot = { counter: epoch * COUNTERS + 1, proposer: "a" };
+      return write({ type: "linearizable", step, epoch, ballot, state: Uint8Array.of(1), ...key });
+    };
+    const readTwice = async (epoch: number): Promise<boolean[]> => {
+      const reads: LinearizableRead[] = [];
+      const onRead = (read: LinearizableRead): void => void reads.push(read);
+      while (reads.length < 2) {
+        const known = cache.readKeyFor({ epoch, want: "state", ...key }, { onRead });
+        if (known !== undefined) onRead(known);
+        await time.run(20);
+      }
+      return reads.map((read) => read.type === "key" && read.isDormant);
+    };
+    await vote("accept", 1);
+    expect(await readTwice(1)).toEqual([false, false]);
+    await write({ type: "installRing", self: "a", record: ringOf(2, ["a", "b", "c"], 2) });
+    expect(await readTwice(2)).toEqual([true, true]);
+    await vote("prepare", 2);
+    expect(await readTwice(2)).toEqual([false, false]);
   });
 
   test("shows a row that a page has written, although another row of it was refused", async () => {

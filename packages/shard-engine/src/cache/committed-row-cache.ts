@@ -1,7 +1,9 @@
+import { LINEARIZABLE_RULES } from "@coterie/caspaxos";
 import type { RowKey } from "@coterie/core";
 import { decodeRingRecord } from "@coterie/hash-ring/internal";
 import { causalityOf } from "@coterie/versions";
 import type {
+  LinearizableProposal,
   LinearizableRead,
   ReadLinearizableCommand,
   WriteLinearizableCommand,
@@ -294,7 +296,12 @@ export class CommittedRowCache implements ShardMailbox {
     if (at === undefined || rows.nAt(at) !== mark) return undefined;
     const proposal = rows.versionsAt(at, want === "ballot" ? ballotOfProposal : undefined);
     const accepted = proposal && decodeProposal(proposal);
-    return { type: "key", accepted, epoch: this.#epoch };
+    return { type: "key", accepted, isDormant: this.#isOld(accepted), epoch: this.#epoch };
+  }
+
+  /** No promise is cached. So a proposal of an older epoch is here only as long as its key is dormant. */
+  #isOld(accepted: LinearizableProposal | undefined): boolean {
+    return accepted !== undefined && LINEARIZABLE_RULES.epochOf(accepted.ballot) < this.#epoch;
   }
 
   #afterReadKey(
@@ -303,7 +310,8 @@ export class CommittedRowCache implements ShardMailbox {
   ): void {
     this.#raiseEpoch(result.epoch);
     if (result.type === "refused" || epoch !== this.#epoch) return;
-    const { accepted } = result;
+    const { accepted, isDormant } = result;
+    if (this.#isOld(accepted) && !isDormant) return;
     const rows = want === "state" || accepted === undefined ? this.#rows : this.#causality;
     rows.keep({ rowKey, value: accepted && encodeProposal(accepted), n: KEY_MARK + n });
   }
@@ -312,12 +320,13 @@ export class CommittedRowCache implements ShardMailbox {
    * A replica that recovers accepts proposals, but must not tell them. So an acceptance is kept only in place of what
    * the shard has told before. Whatever makes a partition recover has cleared that.
    */
-  #afterVote({ step, rowKey, n, ballot, state }: WriteLinearizableCommand, staged: Staged): void {
+  #afterVote({ rowKey, n, ballot, state }: WriteLinearizableCommand, staged: Staged): void {
     // A cached list says whether each key has a promise, so even a prepare makes it outdated.
     this.#ranges.drop(rowKey);
-    if (step === "prepare") return;
-    const isAccepted = staged.type === "voted" && staged.reply.type === "accepted";
-    if (staged.type === "voted" && !isAccepted) return;
+    const reply = staged.type === "voted" ? staged.reply : undefined;
+    if (reply?.type === "outvoted") return;
+    if (reply?.type === "promise" && !this.#isOld(reply.accepted)) return;
+    const isAccepted = reply?.type === "accepted";
     for (const rows of [this.#rows, this.#causality]) {
       const at = rows.find(rowKey);
       if (at === undefined) continue;

@@ -75,6 +75,8 @@ export type LinearizableRead =
       readonly type: "key";
       /** Undefined if the replica has accepted nothing. */
       readonly accepted: LinearizableProposal | undefined;
+      /** It has accepted a state, and has promised nothing in this epoch: see `LINEARIZABLE_RULES.isUnanimous`. */
+      readonly isDormant: boolean;
       readonly epoch: number;
     }
   | Refused;

@@ -130,10 +130,11 @@ export class LinearizableStore {
     if (held === undefined) return DAMAGED;
     const told = tellRow(held, command.epoch, this.#standing(partition));
     if ("type" in told) return this.#abstained(told);
-    const { accepted } = told;
+    const { accepted, promised } = told;
     return {
       type: "key",
       accepted: accepted && (command.want === "ballot" ? withoutState(accepted) : accepted),
+      isDormant: accepted !== undefined && LINEARIZABLE_RULES.isDormant(promised, command.epoch),
       epoch: this.#meta.epoch,
     };
   }

@@ -103,11 +103,11 @@ export function tellRow(
 }
 
 /**
- * Whether a recovering replica deletes a row that none of the replicas it has read has. A row that was accepted before
- * the first epoch in which this replica votes again may come from an old copy of its disk. It could bring back a key
- * that was dropped.
+ * Whether a recovering replica deletes a row that is newer than what all replicas that it has read have. A row that was
+ * accepted before the first epoch in which this replica votes again may come from an old copy of its disk. It could
+ * bring back a key that was dropped, or outvote a state that all primaries have told a reader since (rule 7).
  *
- * A row that others have stays, and is replaced if theirs is newer. A replica that has lost nothing would have it, too.
+ * Any other row stays, and is replaced if theirs is newer. A replica that has lost nothing would have it, too.
  * This replica may lack votes, but they count only in epochs in which it votes on nothing (rule 5).
  */
 export function isForgotten({ accepted }: LinearizableRow, { recovery }: ReplicaStanding): boolean {

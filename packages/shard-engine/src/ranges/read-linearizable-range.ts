@@ -62,7 +62,7 @@ export function readLinearizableRange(
     const { ballot, state } = held.accepted;
     const summary = summaryOf(state);
     const isGone = summary?.isDeleted === true && !summary.isUnfinished;
-    const hasPromised = LINEARIZABLE_RULES.epochOf(held.promised) >= epoch;
+    const hasPromised = !LINEARIZABLE_RULES.isDormant(held.promised, epoch);
     const flags = (hasPromised ? PROMISED : 0) | (isGone ? GONE : 0);
     // Two blocks for each key, as in the index of ordinary rows, so that one cache can cut both.
     index.block(last).block(writeBallot(new ByteWriter(), ballot).uint8(flags).finish());

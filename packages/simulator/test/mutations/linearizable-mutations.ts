@@ -17,6 +17,10 @@ function scenarioOf(rule: number): ScenarioName {
 
 const STATE = "quorum/linearizable/linearizable-state.js";
 const floors = (title: string): ScenarioName => ({ file: "linearizable/floors.test.ts", title });
+const dormant = (title: string): ScenarioName => ({
+  file: "linearizable/dormant-keys.test.ts",
+  title,
+});
 const givenUp = (title: string): ScenarioName => ({
   file: "linearizable/given-up-writes.test.ts",
   title,
@@ -113,6 +117,25 @@ export const LINEARIZABLE_MUTATIONS: readonly Mutation[] = [
     "rule 7: a read of a linearizable key returns the newest of two answers",
     edit(RULES, "return coversMajorities(writeGroups, alike, n);", "return true;"),
     edit(RULES, "this.epochOf(ballot) !== epoch)", "false)"),
+  ),
+  mutationShownBy(
+    dormant("only two of three primaries"),
+    "rule 7: a read returns an older ballot that a majority has",
+    edit(RULES, "return primaries.every(", "return primaries.slice(0, 2).every("),
+  ),
+  mutationShownBy(
+    dormant("primaries that have promised a round"),
+    "rule 7: a read returns an older ballot in spite of a promise",
+    edit(RULES, " && dormant.has(node)", ""),
+  ),
+  mutationShownBy(
+    dormant("an old disk does not bring back"),
+    "rule 7: a recovery keeps a proposal of an old disk that no source has",
+    edit(
+      "node/linearizable/linearizable-copier.js",
+      "own.ballot) >= 0)",
+      "own.ballot) >= -Infinity)",
+    ),
   ),
   mutationShownBy(
     scenarioOf(8),

@@ -260,8 +260,8 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
     "transactions: a vote leaves a cached list of keys as it is",
     edit(
       "shard-engine/cache/committed-row-cache.js",
-      'this.#ranges.drop(rowKey);\n        if (step === "prepare")',
-      'if (step === "prepare")',
+      "this.#ranges.drop(rowKey);\n        const reply = ",
+      "const reply = ",
     ),
   ),
   mutationShownBy(

@@ -63,12 +63,14 @@ export function encodeReadLinearizableResult(frame: FrameWriter, result: Lineari
   }
   frame.uint8(LINEARIZABLE_READ);
   frame.uint32(result.epoch);
+  frame.uint8(Number(result.isDormant));
   encodeProposal(frame, result.accepted);
 }
 
 export function decodeReadLinearizableResult(frame: FrameReader): LinearizableRead {
   if (frame.uint8() === REFUSED) return decodeRefused(frame);
-  return { type: "key", epoch: frame.uint32(), accepted: decodeProposal(frame) };
+  const epoch = frame.uint32();
+  return { type: "key", epoch, isDormant: frame.uint8() === 1, accepted: decodeProposal(frame) };
 }
 
 export function encodeScanResult(frame: FrameWriter, result: ScanResult): void {

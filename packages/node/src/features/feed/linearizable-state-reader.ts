@@ -30,6 +30,7 @@ export interface LinearizableKeyState {
 /** What a replica has accepted. One that recovers tells only its ballot, and that counts for no majority. */
 interface Told {
   readonly accepted: LinearizableProposal | undefined;
+  readonly isDormant?: boolean;
   readonly isRecovering?: true;
 }
 
@@ -88,7 +89,8 @@ export class LinearizableStateReader {
     const ballots = new Map<NodeId, Ballot | undefined>();
     for (const [i, each] of told.entries())
       if (each !== undefined && !each.isRecovering) ballots.set(nodes[i]!, each.accepted?.ballot);
-    const verdict = readVerdict(placement, key.n, ballots);
+    const dormant = new Set(nodes.filter((_, i) => told[i]?.isDormant));
+    const verdict = readVerdict(placement, key.n, ballots, dormant);
     if (verdict === undefined) return undefined;
     const order = (each: Told | undefined): number => {
       if (each?.accepted === undefined) return -1;

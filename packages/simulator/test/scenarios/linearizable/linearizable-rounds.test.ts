@@ -287,8 +287,11 @@ describe("a read", () => {
     expect(sent).toEqual([expect.stringMatching(`^${a} ballot`)]);
   });
 
-  it("in a new epoch has the value chosen again, once, by the node that coordinates the key", async () => {
+  it("in a new epoch has a value that one primary lacks chosen again, once, by the node that coordinates the key", async () => {
+    const { disk } = accounts.scenario.machine(c);
+    disk.isFull = true;
     await writeFirst();
+    disk.heal();
     await nextEpoch();
     expect(await accounts.get(b, KEY)).toBe("x");
     expect(sent).toContain(`${a} accept ${b}`);

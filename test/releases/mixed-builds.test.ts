@@ -93,6 +93,12 @@ test.concurrent("a cluster of the last release is replaced node by node, rolled 
     });
     const load = CheckedLoad.begin([present, earlier], ["strict", "sloppy"]);
     await load.addTransactions();
+    // The release gives these values no entries. Each build writes some.
+    const indexes = { byItem: ["items.sku", "items.n"] } as const;
+    const orders = present.bucket("orders", { mode: "lww", indexes });
+    let ordered = 0;
+    const order = () => orders.put(`${ordered++}`, { items: [{ sku: "tea", n: 1 }] }, { w: 3 });
+    await order();
     await load.goesOn(200);
     const there = [program, released.program] as const;
     const back = [released.program, program] as const;
@@ -109,6 +115,7 @@ test.concurrent("a cluster of the last release is replaced node by node, rolled 
         await load.goesOn(100);
         if (id === "n1") await expectAnswers(cluster, earlierBuild);
         await expectFeed(id === "n2" ? earlier : present);
+        await order();
       }
     }
     cluster.programOf = () => program;
@@ -118,6 +125,10 @@ test.concurrent("a cluster of the last release is replaced node by node, rolled 
       await cluster.settled();
     }
     await finalizeUpgrade(cluster);
+    await eventually(async () => {
+      const { entries } = await orders.index("byItem").range({ equals: ["tea", 1] });
+      expect(entries).toHaveLength(ordered);
+    });
     await expectFeed(present);
     await expectSharedKeys(present, earlier);
     load.addBuckets();

@@ -144,7 +144,7 @@ interface Order {
   readonly at?: number;
   readonly tags: readonly string[];
   readonly address: { readonly city: string } | null;
-  readonly items: readonly { readonly sku: number }[];
+  readonly items: readonly { readonly sku: number; readonly n: number }[];
 }
 
 test("an index has up to four fields that the values have, and only one list", () => {
@@ -156,6 +156,7 @@ test("an index has up to four fields that the values have, and only one list", (
       .bucket("o", { indexes: { a: ["any", "thing"] } })
       .index("a")
       .range({ equals: [1] }));
+  void (() => store.bucket<Order>("o", { mode, indexes: { a: ["items.sku", "at", "items.n"] } }));
   // @ts-expect-error no such field
   void (() => store.bucket<Order>("o", { mode, indexes: { a: ["mail"] } }));
   // @ts-expect-error an object is no field

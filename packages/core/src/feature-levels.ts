@@ -45,4 +45,6 @@ export const LEVEL_OF = {
 
   /** The first key of a transaction notes that it was refused. */
   notedRefusals: 10,
+  /** A value has entries in an index of which several fields lead into lists. */
+  severalLists: 10,
 } as const;

@@ -17,7 +17,7 @@ export { dateOfId, newDatedId } from "./dated-id.ts";
 export { durationMsOf, durationToText } from "./duration.ts";
 export { epochWarning, LAST_EPOCH } from "./epoch-limit.ts";
 export { LEVEL_OF, LOWEST_RUNNING_LEVEL, RELEASE_OF_LEVEL } from "./feature-levels.ts";
-export { fieldAt } from "./field-path.ts";
+export { COMBINATIONS_MAX, type FieldTuples, fieldAt, tuplesAt } from "./field-path.ts";
 export { type Identity, identityInWords, identityOfUris, urisOfIdentity } from "./identity.ts";
 export { inLanes } from "./in-lanes.ts";
 export { namesMoment, sortableMoment } from "./iso-moment.ts";

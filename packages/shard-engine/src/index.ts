@@ -109,7 +109,7 @@ export {
   VIEW,
   type View,
   viewOf,
-  whyTooManyItems,
+  whyListsRefused,
 } from "./indexes/terms.ts";
 export { leafShape } from "./leaves/merkle-leaves.ts";
 export { homeOfFeed, homeRingOf } from "./linearizable/home-of-row.ts";

@@ -6,6 +6,7 @@ import {
   isWellFormed,
   namesMoment,
   sortableMoment,
+  tuplesAt,
 } from "@coterie/core";
 import type { QueryIndexRequest } from "@coterie/wire";
 import type { IndexQuery } from "../options/index-types.ts";
@@ -70,9 +71,8 @@ export class Selection {
   /** Checks a value that was read after a node had checked its key. */
   matches({ bytes, encoding }: RawValue, fields: readonly string[]): boolean {
     const json = encoding === "json" ? parsed(bytes) : undefined;
-    return fields.every((field, at) =>
-      valuesAt(json, field).some((value) => this.#admits(value, at)),
-    );
+    const { tuples } = tuplesAt(json, fields, isValue);
+    return tuples.some((tuple) => tuple.every((value, at) => this.#admits(value, at)));
   }
 
   /**
@@ -188,9 +188,11 @@ function parsed(bytes: Uint8Array): unknown {
 
 /** What a path leads to. A list stands for each of its items. */
 function valuesAt(json: unknown, field: string): unknown[] {
-  const isValue = (item: unknown): boolean =>
-    typeof item === "object" ? item instanceof Date : item !== undefined;
   return [fieldAt(json, field)].flat().filter(isValue);
+}
+
+function isValue(item: unknown): boolean {
+  return typeof item === "object" ? item instanceof Date : item !== undefined;
 }
 
 /** NaN if the types differ. Texts compare by their code points. */

@@ -2,14 +2,11 @@
 
 /**
  * The indexes of a bucket by name, each with its fields. A dot leads into an object, as in `"address.city"`, or is
- * a part of a name. With a type `T` of the values, each index has one to four of its fields, of which at most one is a
- * list or in a list.
+ * a part of a name. With a type `T` of the values, each index has one to four of its fields. Those that are in a
+ * list must be in the same one.
  */
 export type Indexes<T = unknown> = Readonly<
-  Record<
-    string,
-    unknown extends T ? readonly string[] : FieldList<PathIn<T, false>, PathIn<T, boolean>>
-  >
+  Record<string, unknown extends T ? readonly string[] : FieldList<T>>
 >;
 
 /**
@@ -18,7 +15,7 @@ export type Indexes<T = unknown> = Readonly<
  */
 export type IndexQuery<T = unknown, Fields = undefined> = Fields extends readonly string[]
   ? Selecting<ValuesAt<T, Fields>>
-  : Selecting<ValueAt<FieldIn<T>, PathIn<T, boolean>>[]>;
+  : Selecting<ValueAt<FieldIn<T>, PathIn<T, unknown>>[]>;
 
 /** What a query compares a field with. A `Date` is a moment, in whichever ISO form the field has it. */
 type Comparable = string | number | LongNumber | boolean | Date;
@@ -26,43 +23,45 @@ type Comparable = string | number | LongNumber | boolean | Date;
 /** A number with all its digits, such as `{ decimal: "1767225600.123456789" }`. */
 type LongNumber = bigint | { readonly decimal: string };
 
-type FieldList<One, Any> =
-  | readonly [Any, One?, One?, One?]
-  | readonly [One, Any, One?, One?]
-  | readonly [One, One, Any, One?]
-  | readonly [One, One, One, Any];
+/** Up to four fields that are in no list, or in the same one. */
+type FieldList<T, List = FieldIn<T>["list"]> = List extends unknown
+  ? UpToFour<PathIn<T, false | List>>
+  : never;
 
-type Field<Path, Value, IsInList> = {
+type UpToFour<Path> = readonly [Path, Path?, Path?, Path?];
+
+/** `List` is the path of the outermost list that has the field, or false. */
+type Field<Path, Value, List> = {
   readonly path: Path;
   readonly value: Value;
-  readonly isInList: IsInList;
+  readonly list: List;
 };
 
 /** All fields of `T` that an index can have. It looks only some levels deep: types may contain themselves. */
 type FieldIn<
   T,
   Path extends string = "",
-  IsInList = false,
+  List = false,
   Levels = [1, 1, 1, 1, 1, 1],
 > = unknown extends T
-  ? Field<Path | Below<Path, string>, Comparable, IsInList>
+  ? Field<Path | Below<Path, string>, Comparable, List>
   : T extends string | number | boolean | Date
     ? Path extends ""
       ? never
-      : Field<Path, T extends number ? T | LongNumber : T, IsInList>
+      : Field<Path, T extends number ? T | LongNumber : T, List>
     : Levels extends [unknown, ...infer Fewer]
       ? T extends readonly (infer Item)[]
-        ? FieldIn<Item, Path, true, Fewer>
+        ? FieldIn<Item, Path, List extends false ? Path : List, Fewer>
         : T extends object
-          ? { [K in keyof T & string]: FieldIn<T[K], Below<Path, K>, IsInList, Fewer> }[keyof T &
+          ? { [K in keyof T & string]: FieldIn<T[K], Below<Path, K>, List, Fewer> }[keyof T &
               string]
           : never
       : never;
 
 type Below<Path extends string, Name extends string> = Path extends "" ? Name : `${Path}.${Name}`;
 
-type PathIn<T, IsInList, F = FieldIn<T>> =
-  F extends Field<infer Path extends string, unknown, IsInList> ? Path : never;
+type PathIn<T, List, F = FieldIn<T>> =
+  F extends Field<infer Path extends string, unknown, List> ? Path : never;
 
 type ValueAt<F, Asked> =
   F extends Field<infer Path, infer Value, unknown> ? (Asked extends Path ? Value : never) : never;

@@ -65,6 +65,8 @@ export interface ScannedEntries {
   readonly bound: Uint8Array | undefined;
   /** The range begins among more long texts with the same beginning than a scan can sort. The answer is void. */
   readonly tooManyAlike?: boolean;
+  /** A row whose lists have too many combinations to be indexed. The answer is void. */
+  readonly unindexed?: Uint8Array | undefined;
   /** The partitions about which the answer says nothing. */
   readonly unanswered: readonly { readonly partition: number; readonly why: WhyUnanswered }[];
   /** Only if the scan asks for it, and the shard has the index. */

@@ -17,6 +17,9 @@ export const NO_BYTES: Uint8Array = new Uint8Array(0);
 /** Of a longer field, a stored term has this many bytes and a hash. So the fields after it keep their order. */
 export const PART_BYTES_MAX = 1_024;
 
+/** The stored term of a value that would have too many. No range of a query has it: no byte of UTF-8 is 0xff. */
+export const UNINDEXED = "\xff";
+
 /** Which scans an entry is for. */
 export interface Audience {
   /** One bit for each `View`. */
@@ -95,6 +98,8 @@ export function storedTerms(
 ): Map<string, Audience> {
   const stored = new Map<string, Audience>();
   for (const { fields: value, expiresAtMs } of values) {
+    if (value.hasTooManyTerms(fields))
+      stored.set(UNINDEXED, united({ ...EVERYONE, expiresAtMs }, stored.get(UNINDEXED)));
     const dates = value.fieldsWithTwoViews(fields);
     for (let view = 0; view <= dates; view++) {
       if ((view & dates) !== view) continue;

@@ -6,6 +6,7 @@ import type { AnySpace, Entry, OrderedTransaction } from "../store/ordered-store
 import { entryKey, entryValue, NO_BYTES, storedTerms, valuesOf } from "./entry-format.ts";
 import type { Index, IndexCatalog } from "./index-catalog.ts";
 import { joined } from "./positions.ts";
+import { indexedValues } from "./several-lists.ts";
 
 const SPACES = ["rows", "linearizableKeys", "indexEntries"] as const;
 type AuditedSpace = (typeof SPACES)[number];
@@ -112,10 +113,11 @@ export class IndexAudit {
     const indexes = this.#catalog.ofRow(space, key);
     if (indexes === undefined) return;
     const values = valuesOf(space, decodeFoundRow(key, value));
-    for (const { id, definition } of indexes) {
+    for (const index of indexes) {
+      const { id, definition } = index;
       const sums = this.#audited!.get(id);
       if (sums === undefined) continue;
-      for (const [term, audience] of storedTerms(values, definition))
+      for (const [term, audience] of storedTerms(indexedValues(index, key, values), definition))
         sums.difference ^= hashOf(entryKey(id, term, key), entryValue(audience));
     }
   }

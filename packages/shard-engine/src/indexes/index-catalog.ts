@@ -13,11 +13,13 @@ export const UNSAVED_MAX = 1_024;
 interface IndexState {
   /** The rows from this key on have no entries yet. Undefined when the index is built. */
   unbuiltFrom: RowKey | undefined;
+  /** In the rows from this key on, values with several lists have no entries yet. Undefined if all have theirs. */
+  incompleteFrom: RowKey | undefined;
   /** It was dropped or found damaged, and its entries are being deleted. */
   isDropped: boolean;
   entries: number;
   bytes: number;
-  /** Rows with a list that is longer than clients may write. */
+  /** Rows with lists that clients may not write. */
   longLists: number;
   /** Changes since it was stored. */
   unsaved: number;
@@ -35,7 +37,11 @@ export interface Index extends Readonly<IndexState> {
 /** The format of the entries. An index that is stored without a format has the first one, that of feature level 6. */
 const FORMAT = 2;
 
-interface Saved extends IndexDefinition, Omit<IndexState, "unbuiltFrom" | "unsaved"> {
+interface Saved
+  extends IndexDefinition,
+    Omit<IndexState, "unbuiltFrom" | "incompleteFrom" | "unsaved"> {
+  /** `incompleteFrom`, or null. Absent: the first row, as in all indexes below feature level 10. */
+  readonly completeTo?: string | null;
   readonly from?: string;
   readonly format?: typeof FORMAT;
 }
@@ -59,6 +65,8 @@ export function hasReached({ unbuiltFrom }: Index, rowKey: RowKey): boolean {
  * commit stores that. Its node then names the index again, and it is built anew from the rows.
  */
 export class IndexCatalog {
+  /** Whether the feature level lets values with several lists have entries. */
+  mayComplete: () => boolean = () => false;
   #all: readonly Index[] = [];
   #live: readonly Index[] = [];
   readonly #byBucketId = new Map<string, Index[]>();
@@ -79,13 +87,15 @@ export class IndexCatalog {
           entries,
           bytes,
           longLists = 0,
+          completeTo,
           ...definition
         }: Saved = JSON.parse(decodeUtf8(value));
         const unbuiltFrom = from === undefined ? undefined : fromHex(from);
         const state = { unbuiltFrom, isDropped, entries, bytes, longLists, unsaved: 0 };
         const isOutdated = format === undefined && !isDropped;
         if (isOutdated) state.isDropped = true;
-        const index = indexOf(Number(key.slice(INDEX.length)), definition, state);
+        const incompleteFrom = completeTo === null ? undefined : fromHex(completeTo ?? "");
+        const index = indexOf(Number(key.slice(INDEX.length)), definition, state, incompleteFrom);
         if (isOutdated) this.#outdated.push(index);
         return index;
       }),
@@ -120,7 +130,10 @@ export class IndexCatalog {
     for (const index of dropped) this.#change(index, UNSAVED_MAX).isDropped = true;
     let id = this.#all.reduce((highest, index) => Math.max(highest, index.id), 0);
     const empty = { isDropped: false, entries: 0, bytes: 0, longLists: 0, unsaved: 0 };
-    const begun = added.map((each) => indexOf(++id, each, { unbuiltFrom, ...empty }));
+    const incompleteFrom = this.mayComplete() ? undefined : new Uint8Array(0);
+    const begun = added.map((each) =>
+      indexOf(++id, each, { unbuiltFrom, ...empty }, incompleteFrom),
+    );
     for (const index of begun) this.#change(index, UNSAVED_MAX);
     this.#arrange([...this.#all, ...begun]);
   }
@@ -141,6 +154,10 @@ export class IndexCatalog {
     const state = this.#change(index, 1);
     state.entries += sign;
     state.bytes += sign * key.length;
+  }
+
+  complete(index: Index, incompleteFrom: RowKey | undefined): void {
+    this.#change(index, UNSAVED_MAX).incompleteFrom = incompleteFrom;
   }
 
   countLongLists(index: Index, change: number): void {
@@ -166,6 +183,7 @@ export class IndexCatalog {
       const from = unbuiltFrom && { from: toHex(unbuiltFrom) };
       const saved: Saved = {
         format: FORMAT,
+        ...completionOf(index),
         isDropped,
         entries,
         bytes,
@@ -191,8 +209,7 @@ export class IndexCatalog {
 
   #change(index: Index, changes: number): IndexState {
     if (!this.#statesBefore.has(index)) {
-      const { unbuiltFrom, isDropped, entries, bytes, longLists, unsaved } = index;
-      this.#statesBefore.set(index, { unbuiltFrom, isDropped, entries, bytes, longLists, unsaved });
+      this.#statesBefore.set(index, { ...index });
     }
     const state: IndexState = index;
     state.unsaved += changes;
@@ -213,7 +230,19 @@ export class IndexCatalog {
   }
 }
 
-function indexOf(id: number, definition: IndexDefinition, state: IndexState): Index {
+/** Release 0.9.0 would take a further field for a part of the definition. So there is none before any row is complete. */
+function completionOf({ incompleteFrom, definition }: Index): Pick<Saved, "completeTo"> {
+  if (definition.fields.length < 2 || incompleteFrom?.length === 0) return {};
+  return { completeTo: incompleteFrom ? toHex(incompleteFrom) : null };
+}
+
+function indexOf(
+  id: number,
+  definition: IndexDefinition,
+  known: Omit<IndexState, "incompleteFrom">,
+  from: RowKey | undefined,
+): Index {
+  const state = { ...known, incompleteFrom: definition.fields.length > 1 ? from : undefined };
   const space = definition.linearizable ? "linearizableKeys" : "rows";
   return { id, definition, space, hiddenSpans: new HiddenSpans(), ...state };
 }

@@ -1,3 +1,4 @@
+import { LEVEL_OF } from "@coterie/core";
 import { layoutOfBucket } from "@coterie/hash-ring/internal";
 import type { IndexScan, ScannedEntries, WhyUnanswered } from "../commands/index-commands.ts";
 import { isRefused, type Refused } from "../commands/refusal.ts";
@@ -8,6 +9,7 @@ import type { AnySpace, OrderedTransaction } from "../store/ordered-store.ts";
 import { NO_BYTES } from "./entry-format.ts";
 import { EntryWalk } from "./entry-walk.ts";
 import type { Index } from "./index-catalog.ts";
+import { unindexedRow } from "./several-lists.ts";
 
 /**
  * Answers a scan. The entries of all partitions lie mixed in the order of their terms. So a scan needs one search
@@ -27,7 +29,9 @@ export function scanEntries(
   const { bucket, linearizable } = scan.index;
   const home = linearizable ? layoutOfBucket(ring.record, bucket)?.home : undefined;
   const hasOwnRing = linearizable && ring.regions.length > 1;
-  const built = builtPartitions(index, partitions);
+  // An incomplete index answers queries, but tells operators and `ready` that it is still being built.
+  const isCompleting = scan.withSize && (ring.record.featureLevel ?? 1) >= LEVEL_OF.severalLists;
+  const built = builtPartitions(index, partitions, isCompleting);
   const whyUnanswered = (partition: number): WhyUnanswered | undefined => {
     const isPrimary = hasOwnRing
       ? ring.atHome(home).isPrimary(self, partition, scan.n)
@@ -48,13 +52,18 @@ export function scanEntries(
   if (index === undefined || !isWanted.includes(1))
     return { type: "entries", positions: NO_BYTES, bound: undefined, unanswered };
   const read = new EntryWalk(transaction, scan, index, isWanted).read();
-  return read && { type: "entries", unanswered, ...read };
+  const unindexed = unindexedRow(transaction, scan, index, isWanted);
+  return read && { type: "entries", unanswered, unindexed, ...read };
 }
 
 /** Rows lie in the order of their partitions, so the index is built in all partitions below this number. */
-function builtPartitions(index: Index | undefined, partitions: number): number {
+function builtPartitions(
+  index: Index | undefined,
+  partitions: number,
+  isCompleting = false,
+): number {
   if (index === undefined) return 0;
-  return index.unbuiltFrom === undefined
-    ? partitions
-    : partitionOfRow(index.unbuiltFrom, partitions);
+  const from = index.unbuiltFrom ?? (isCompleting ? index.incompleteFrom : undefined);
+  if (from === undefined) return partitions;
+  return from.length === 0 ? 0 : partitionOfRow(from, partitions);
 }

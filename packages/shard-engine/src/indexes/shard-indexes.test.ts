@@ -34,11 +34,9 @@ const [BY_AGE, BY_TAG] = [indexOn("age"), indexOn("tags", "name")];
 const LONG = "x".repeat(PART_BYTES_MAX);
 const rowOf = (key: number | string) => encodeRowKey("orders", encodeUtf8(String(key)));
 
-function ring(epoch: number, ids = "abc"): Uint8Array {
+function ring(epoch: number, ids = "abc", featureLevel: number = FEATURE_LEVEL): Uint8Array {
   const owners = [...ids].map((id) => ({ id, weight: 1, zone: "" }));
-  return encodeRingRecord(
-    stableRing({ epoch, partitions: 16, owners, featureLevel: FEATURE_LEVEL }),
-  );
+  return encodeRingRecord(stableRing({ epoch, partitions: 16, owners, featureLevel }));
 }
 
 function putJson(
@@ -428,6 +426,58 @@ describe("a stored index of the first format", () => {
     write(engine, mintOf("{}", { rowKey: rowOf(200), encoding: "json" }));
     putJson(engine, 200, { age: 200 });
     expect(savedOn(store)).toMatchObject([{ isDropped: true }]);
+  });
+});
+
+describe("an index of feature level 9, in which values with several lists have no entries", () => {
+  const index = indexOn("items.sku", "items.n");
+  const order = (n: number) => ({
+    items: [
+      { sku: "a", n },
+      { sku: "b", n },
+    ],
+  });
+  const found = (engine: ShardEngine): number => scan(engine, { index }).keys.length;
+
+  function atLevel9(): Opened {
+    const shard = start({ ring: ring(1, "abc", 9) });
+    setIndexes(shard.engine, index);
+    for (let key = 0; key < 40; key++) putJson(shard.engine, key, order(key));
+    putJson(shard.engine, "plain", { items: { sku: "a", n: 1 } });
+    maintain(shard.engine);
+    return shard;
+  }
+
+  test("stays as release 0.9.0 stores it, until the level is raised", () => {
+    const { engine, store } = atLevel9();
+    verify(engine);
+    expect([found(engine), engine.stats().damageFound]).toEqual([1, 0]);
+    const saved = listMeta(store.begin(), INDEX).map(({ value }) => JSON.parse(decodeUtf8(value)));
+    expect(saved).toHaveLength(1);
+    expect(saved[0]).not.toHaveProperty("completeTo");
+  });
+
+  test("then gets them beside writes, failed commits, restarts and the scrub, and answers meanwhile", () => {
+    let shard = atLevel9();
+    write(shard.engine, { type: "installRing", self: "a", record: ring(2) });
+    expect(scan(shard.engine, { index, withSize: true }).unanswered).toHaveLength(16);
+    for (let step = 0; shard.engine.stats().indexes![0]!.builtShare < 1; step++) {
+      const { engine, store } = shard;
+      if (step % 3 === 0) store.failNextCommit("full");
+      write(engine, { type: "buildIndexes", rowsMax: 5 });
+      const value = JSON.stringify(order(100 + step));
+      write(engine, mintOf(value, { epoch: 2, rowKey: rowOf(step), encoding: "json" }));
+      verify(engine);
+      expect(scan(engine, { index }).unanswered).toEqual([]);
+      expect(engine.stats().damageFound).toBe(0);
+      if (step % 2 === 0) shard = restart(shard);
+    }
+    const { engine, store } = restart(shard);
+    expect(scan(engine, { index, withSize: true }).unanswered).toEqual([]);
+    expect(scan(engine, { index }).positions.map(toHex)).toEqual(
+      expectedPositions(store, index, PARTITIONS),
+    );
+    expect(found(engine)).toBeGreaterThan(81);
   });
 });
 

@@ -1,4 +1,4 @@
-import { bytesEqual, compareBytes, type RowKey } from "@coterie/core";
+import { bytesEqual, compareBytes, LEVEL_OF, type RowKey } from "@coterie/core";
 import type { RowChange, RowObserver } from "../changes/row-changer.ts";
 import type {
   IndexCommand,
@@ -35,6 +35,7 @@ import {
 import { IndexAudit } from "./index-audit.ts";
 import { hasReached, type Index, IndexCatalog, identityOf, UNSAVED_MAX } from "./index-catalog.ts";
 import { scanEntries } from "./scan-entries.ts";
+import { indexedValues } from "./several-lists.ts";
 
 type Transaction = OrderedTransaction<AnySpace>;
 
@@ -79,6 +80,8 @@ export class ShardIndexes implements RowObserver {
     this.#parts = parts;
     this.#catalog = new IndexCatalog(transaction);
     this.audit = new IndexAudit(this.#catalog, (index) => this.#noteMismatch(index));
+    this.#catalog.mayComplete = () =>
+      (parts.meta.shardRing?.ring.record.featureLevel ?? 1) >= LEVEL_OF.severalLists;
   }
 
   #noteMismatch(index: Index): void {
@@ -103,18 +106,30 @@ export class ShardIndexes implements RowObserver {
     if (old.length === now.length && old.every((value, i) => isSameValue(value, now[i]!))) return;
     for (const index of indexes) {
       if (!hasReached(index, rowKey)) continue;
-      const lacking = storedTerms(now, index.definition);
-      for (const [term, audience] of storedTerms(old, index.definition)) {
-        const entry = { index, term, rowKey, audience };
-        if (isSameAudience(audience, lacking.get(term))) lacking.delete(term);
-        // A put replaces it, which costs less than a delete.
-        else if (lacking.has(term)) this.#count(entry, -1);
-        else transaction.delete("indexEntries", this.#count(entry, -1).key);
-      }
-      for (const [term, audience] of lacking)
-        this.#put(transaction, { index, term, rowKey, audience });
-      this.#countLongLists(index, old, now);
+      const [from, to] = [indexedValues(index, rowKey, old), indexedValues(index, rowKey, now)];
+      this.#replace(transaction, index, rowKey, from, to);
     }
+  }
+
+  /** Writes the difference between the entries of two states of a row. */
+  #replace(
+    transaction: Transaction,
+    index: Index,
+    rowKey: RowKey,
+    old: readonly RowValue[],
+    now: readonly RowValue[],
+  ): void {
+    const lacking = storedTerms(now, index.definition);
+    for (const [term, audience] of storedTerms(old, index.definition)) {
+      const entry = { index, term, rowKey, audience };
+      if (isSameAudience(audience, lacking.get(term))) lacking.delete(term);
+      // A put replaces it, which costs less than a delete.
+      else if (lacking.has(term)) this.#count(entry, -1);
+      else transaction.delete("indexEntries", this.#count(entry, -1).key);
+    }
+    for (const [term, audience] of lacking)
+      this.#put(transaction, { index, term, rowKey, audience });
+    this.#countLongLists(index, old, now);
   }
 
   #put(transaction: Transaction, entry: IndexEntry): void {
@@ -169,24 +184,27 @@ export class ShardIndexes implements RowObserver {
 
   /** `rows` includes all rows of the bucket. */
   #buildAtOnce(transaction: Transaction, index: Index, rows: readonly RowKey[]): void {
-    const { space, definition } = index;
+    const { space } = index;
     for (const rowKey of rows) {
       const value = hasReached(index, rowKey) ? undefined : transaction.get(space, rowKey);
       if (value === undefined) continue;
       const stored = decodeFoundRow(rowKey, value);
       if (stored === undefined) this.#parts.onDamagedRow(transaction, space, rowKey);
-      const values = valuesOf(space, stored);
-      for (const [term, audience] of storedTerms(values, definition))
-        this.#put(transaction, { index, term, rowKey, audience });
-      this.#countLongLists(index, [], values);
+      this.#replace(
+        transaction,
+        index,
+        rowKey,
+        [],
+        indexedValues(index, rowKey, valuesOf(space, stored)),
+      );
     }
     this.#catalog.advance(index, undefined);
   }
 
-  /** Follows the change of one row's values in the number of rows whose list is too long for a write. */
+  /** Follows the change of one row's values in the number of rows whose lists a client may not write. */
   #countLongLists(index: Index, old: readonly RowValue[], now: readonly RowValue[]): void {
     const isLong = (value: RowValue): boolean =>
-      value.fields.hasTooManyItems(index.definition.fields);
+      value.fields.whyRefused(index.definition.fields) !== undefined;
     const change = Number(now.some(isLong)) - Number(old.some(isLong));
     if (change !== 0) this.#catalog.countLongLists(index, change);
   }
@@ -195,7 +213,10 @@ export class ShardIndexes implements RowObserver {
   #build(transaction: Transaction, rowsMax: number): void {
     const unbuilt = this.#catalog.live.filter(({ unbuiltFrom }) => unbuiltFrom !== undefined);
     const [last] = unbuilt.sort((a, b) => compareBytes(a.unbuiltFrom!, b.unbuiltFrom!));
-    if (last === undefined) return;
+    if (last === undefined) {
+      this.#complete(transaction, rowsMax);
+      return;
+    }
     const { space } = last;
     const entries: IndexEntry[] = [];
     let left = rowsMax;
@@ -227,6 +248,51 @@ export class ShardIndexes implements RowObserver {
     }
   }
 
+  /** Gives values with several lists their entries, in indexes from below feature level 10. These answer meanwhile. */
+  #complete(transaction: Transaction, rowsMax: number): void {
+    const open = this.#catalog.live.filter((index) => this.#lackingFrom(index) !== undefined);
+    const [last] = open.sort((a, b) => compareBytes(a.incompleteFrom!, b.incompleteFrom!));
+    if (last === undefined) return;
+    const { space, incompleteFrom } = last;
+    const rows: Entry[] = [];
+    let left = rowsMax;
+    let next: RowKey | undefined;
+    for (const { key, value } of entriesOf(transaction, space, incompleteFrom!, undefined)) {
+      next = left > 0 ? undefined : new Uint8Array(key);
+      if (next !== undefined) break;
+      if (this.#catalog.ofRow(space, key))
+        rows.push({ key: new Uint8Array(key), value: new Uint8Array(value) });
+      left -= Math.max(1, value.length / BYTES_PER_ROW);
+    }
+    let written = 0;
+    for (const { key: rowKey, value } of rows) {
+      if (written >= rowsMax) {
+        next = rowKey;
+        break;
+      }
+      const values = valuesOf(space, decodeFoundRow(rowKey, value));
+      for (const index of this.#catalog.ofRow(space, rowKey)!) {
+        const [before, { entries }] = [indexedValues(index, rowKey, values), index];
+        if (before.length < values.length)
+          this.#replace(transaction, index, rowKey, before, values);
+        written += index.entries - entries;
+      }
+    }
+    for (const index of open) {
+      if (
+        index.space === space &&
+        (next === undefined || compareBytes(index.incompleteFrom!, next) < 0)
+      )
+        this.#catalog.complete(index, next);
+    }
+  }
+
+  /** The first row that may lack entries. Undefined if there is no work for `#build`. */
+  #lackingFrom({ unbuiltFrom, incompleteFrom }: Index): RowKey | undefined {
+    if (unbuiltFrom !== undefined || !this.#catalog.mayComplete()) return unbuiltFrom;
+    return incompleteFrom?.length === 0 ? FIRST_ROW : incompleteFrom;
+  }
+
   /** The entries of a row in the indexes that have not reached it. It also counts the row's long lists. */
   #lackingEntries(
     space: Index["space"],
@@ -238,8 +304,9 @@ export class ShardIndexes implements RowObserver {
     for (const index of this.#catalog.ofRow(space, rowKey) ?? []) {
       if (hasReached(index, rowKey)) continue;
       values ??= valuesOf(space, stored);
-      this.#countLongLists(index, [], values);
-      for (const [term, audience] of storedTerms(values, index.definition))
+      const indexed = indexedValues(index, rowKey, values);
+      this.#countLongLists(index, [], indexed);
+      for (const [term, audience] of storedTerms(indexed, index.definition))
         entries.push({ index, term, rowKey, audience });
     }
     return entries;
@@ -314,7 +381,7 @@ export class ShardIndexes implements RowObserver {
     const { live, dropped } = this.#catalog;
     if (live.length + dropped.length === 0) return {};
     const indexes = live.map((index): IndexStats => {
-      const from = this.#damaged.has(index) ? FIRST_ROW : index.unbuiltFrom;
+      const from = this.#damaged.has(index) ? FIRST_ROW : this.#lackingFrom(index);
       const builtShare = from === undefined ? 1 : tokenOf(from).high / 2 ** 32;
       const [entries, bytes] = [Math.max(0, index.entries), Math.max(0, index.bytes)];
       return { builtShare, entries, bytes, ...index.definition };

@@ -1,7 +1,7 @@
-import { compareBytes, encodeUtf8 } from "@coterie/core";
+import { compareBytes, encodeUtf8, fieldAt } from "@coterie/core";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { RowValue, storedTerms } from "./entry-format.ts";
+import { RowValue, storedTerms, UNINDEXED } from "./entry-format.ts";
 import { TERM_BYTES_MAX } from "./positions.ts";
 import {
   type FieldValue,
@@ -10,7 +10,7 @@ import {
   LIST_ITEMS_MAX,
   type TermBounds,
   termRangeOf,
-  whyTooManyItems,
+  whyListsRefused,
 } from "./terms.ts";
 
 const RUNS = { seed: 1, numRuns: 1_000 };
@@ -148,7 +148,7 @@ describe("terms", () => {
     ['{"a":[{"b":1},{"b":[2,3]},{"c":4}]}', "a.b", 3],
     ['{"a":[1,2],"b":true}', "b a", 2],
     ['{"a":null,"a":1}', "a", 1],
-    ['{"a":[1],"b":[2]}', "a b", 0],
+    ['{"a":[1],"b":[2]}', "a b", 1],
     ['{"a":1}', "a b", 0],
     ['{"a":null}', "a", 0],
     ['{"a":{}}', "a", 0],
@@ -197,9 +197,9 @@ describe("terms", () => {
   test("only a list of an index can have too many items", () => {
     const withItems = (length: number) =>
       json(JSON.stringify({ a: 1, tags: Array(length).fill(7) }));
-    expect(whyTooManyItems(withItems(LIST_ITEMS_MAX), [["a", "tags"]])).toBeUndefined();
-    expect(whyTooManyItems(withItems(LIST_ITEMS_MAX + 1), [["a"]])).toBeUndefined();
-    expect(whyTooManyItems(withItems(LIST_ITEMS_MAX + 1), [["a"], ["a", "tags"]])).toContain(
+    expect(whyListsRefused(withItems(LIST_ITEMS_MAX), [["a", "tags"]])).toBeUndefined();
+    expect(whyListsRefused(withItems(LIST_ITEMS_MAX + 1), [["a"]])).toBeUndefined();
+    expect(whyListsRefused(withItems(LIST_ITEMS_MAX + 1), [["a"], ["a", "tags"]])).toContain(
       "a list of 257 items in the index on a, tags, and 256 is the most",
     );
   });
@@ -213,8 +213,106 @@ test.each([
   ['{"a":null}', 'the field "a" is null'],
   ['{"a":{}}', 'the field "a" is an object'],
   ['{"a":1,"b":[{"d":1}]}', 'the list "b.c" has no text, number or boolean'],
-  ['{"a":[1],"b":[{"c":1}]}', '"a" and "b.c" are both lists, and only one field may be'],
+  ['{"a":[1],"b":[{"c":1}]}', undefined],
 ])("%s has a term, or a reason why it has none", (text, why) => {
   expect(fieldsOf(text).whyNoTerms(["a", "b.c"])).toBe(why);
   expect(fieldsOf(text).terms(["a", "b.c"])).toHaveLength(why ? 0 : 1);
+});
+
+describe("several fields that lead into lists", () => {
+  const SKU_AND_N = ["items.sku", "items.n"];
+  const range = (length: number): number[] => [...Array(length).keys()];
+  const tuples = (value: unknown, fields: string[]) =>
+    fieldsOf(JSON.stringify(value)).tuples(fields);
+  const refusal = (value: unknown, fields: string[]) =>
+    whyListsRefused(json(JSON.stringify(value)), [fields]);
+
+  test("stay in the same item of one list", () => {
+    const items = [{ sku: "a", n: 1 }, { sku: "b" }, 7, { n: 3 }, { sku: "c", n: 4 }];
+    expect(tuples({ shop: "x", items }, ["items.n", "shop", "items.sku"])).toEqual([
+      [1, "x", "a"],
+      [4, "x", "c"],
+    ]);
+    const text = JSON.stringify({ items });
+    expect(matches(text, SKU_AND_N, { equals: ["c", 4] })).toBe(true);
+    expect(matches(text, SKU_AND_N, { equals: ["a", 4] })).toBe(false);
+    expect(refusal({ items }, SKU_AND_N)).toBeUndefined();
+  });
+
+  test("may have a further list in each item, and names with dots", () => {
+    const value = {
+      "a.b": [
+        { sku: "a", n: [1, 2] },
+        { sku: "b", n: 3 },
+      ],
+    };
+    expect(tuples(value, ["a.b.sku", "a.b.n"]).join(" ")).toBe("a,1 a,2 b,3");
+    expect(refusal(value, ["a.b.sku", "a.b.n"])).toBeUndefined();
+  });
+
+  test("keep the digits of long numbers", () => {
+    const text = '{"items":[{"sku":"a","n":9007199254740993},{"sku":"b","n":1}]}';
+    expect(matches(text, SKU_AND_N, { equals: ["a", 9007199254740993n] })).toBe(true);
+    expect(matches(text, SKU_AND_N, { equals: ["a", 9007199254740992n] })).toBe(false);
+  });
+
+  test("say so if no item has all of them", () => {
+    expect(fieldsOf('{"items":[{"sku":1},{"n":1}]}').whyNoTerms(SKU_AND_N)).toBe(
+      "no item of the list has all the fields",
+    );
+  });
+
+  test("count each item once towards the limit", () => {
+    const withItems = (length: number) => ({ items: range(length).map((n) => ({ sku: n, n })) });
+    expect(refusal(withItems(LIST_ITEMS_MAX), SKU_AND_N)).toBeUndefined();
+    expect(refusal(withItems(LIST_ITEMS_MAX + 1), SKU_AND_N)).toContain("a list of 257 items");
+  });
+
+  test("are refused if the lists differ, also within one item, unless the value has no term anyway", () => {
+    expect(refusal({ a: [1], b: [2] }, ["a", "b"])).toContain(
+      '"a" and "b" of the value lead into different lists',
+    );
+    expect(refusal({ items: [{ sku: [1], n: [2] }] }, SKU_AND_N)).toContain("different lists");
+    expect(refusal({ a: [1], b: [] }, ["a", "b"])).toBeUndefined();
+  });
+
+  test("give a stored value with different lists a term for each combination, up to a limit", () => {
+    expect(tuples({ a: [1, 2], b: [3, 4] }, ["a", "b"]).join(" ")).toBe("1,3 1,4 2,3 2,4");
+    expect(tuples({ a: range(100), b: range(100) }, ["a", "b"])).toHaveLength(10_000);
+    const list = range(5_000);
+    const huge = new RowValue(encodeUtf8(JSON.stringify({ a: list, b: list, c: list, d: list })));
+    const stored = storedTerms([huge], { fields: ["a", "b", "c", "d"] });
+    expect([...stored.keys()]).toEqual([UNINDEXED]);
+  });
+
+  test("leave the terms of a value with one list as each field gives them alone", async () => {
+    const name = fc.constantFrom("a", "b", "a.b");
+    const { tree } = fc.letrec((tie) => ({
+      tree: fc.oneof(
+        { maxDepth: 4 },
+        fc.constantFrom(1, 2, "x", null),
+        fc.array(tie("tree"), { maxLength: 3 }),
+        fc.dictionary(name, tie("tree"), { minKeys: 1 }),
+      ),
+    }));
+    const paths = fc.uniqueArray(fc.constantFrom("a", "b", "a.a", "a.b", "b.a", "a.b.a"), {
+      minLength: 1,
+      maxLength: 2,
+    });
+    const property = fc.property(
+      fc.dictionary(name, tree, { minKeys: 2 }),
+      paths,
+      (value, fields) => {
+        fc.pre(!fieldsOf(JSON.stringify(value)).hasSeveralLists(fields));
+        const [first, second] = fields.map((field) =>
+          [fieldAt(value, field)]
+            .flat()
+            .filter((each) => each !== undefined && typeof each !== "object"),
+        );
+        const expected = first!.flatMap((a) => second?.map((b) => [a, b]) ?? [[a]]);
+        expect(tuples(value, fields)).toEqual(expected);
+      },
+    );
+    await fc.assert(property, { ...RUNS, numRuns: 3_000 });
+  });
 });

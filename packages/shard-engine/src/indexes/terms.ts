@@ -6,6 +6,7 @@ import {
   compareBytes,
   decodeUtf8,
   encodeUtf8,
+  type FieldTuples,
   fieldAt,
   hasDecimals,
   integerOf,
@@ -16,9 +17,11 @@ import {
   sortableMoment,
   sortableNumber,
   sortableText,
+  tuplesAt,
   withNumbersAsText,
 } from "@coterie/core";
 import { prefixEnd } from "@coterie/versions";
+import { joined } from "./positions.ts";
 
 /** A client cannot write a value whose indexed list has more items. A value that is stored already gets all entries. */
 export const LIST_ITEMS_MAX = 256;
@@ -79,17 +82,10 @@ interface Content {
   readonly value: Uint8Array;
 }
 
-/** The terms of one value differ only in the item of a list. So a long text beside the list is held once. */
-interface Terms {
-  readonly head: string;
-  /** Without a list, there is one empty item. */
-  readonly items: readonly string[];
-  readonly tail: string;
-}
-
 type Store = (part: string) => string;
 
-const NO_TERMS: Terms = { head: "", items: [], tail: "" };
+const NO_TUPLES: FieldTuples = { tuples: [] };
+const BRACKET = "[".charCodeAt(0);
 
 /** The fields of a JSON text. It is parsed once for all indexes. */
 export class JsonFields {
@@ -97,6 +93,8 @@ export class JsonFields {
   readonly #parsed: unknown;
   #withDigits: unknown;
   #hasDecimals: boolean | undefined;
+  /** The last result of `#find`. */
+  #found: { readonly fields: readonly string[]; readonly found: FieldTuples } | undefined;
 
   /** Bytes that are no JSON have no fields. */
   constructor(json: Uint8Array) {
@@ -108,15 +106,16 @@ export class JsonFields {
     }
   }
 
-  /** The terms for an index, one for each item if a field is a list. `store` sees the part of each field once. */
-  terms(fields: readonly string[], view: View = VIEW.moments, store?: Store): string[] {
-    const { head, items, tail } = this.#terms(fields, view, store);
-    return items.map((item) => head + item + tail);
+  /** The terms for an index, one for each of the `tuples`. `store` sees the part of each value once. */
+  terms(fields: readonly string[], view: View = VIEW.moments, store: Store = String): string[] {
+    return this.#partsOfTerms(fields, view, store).map((parts) =>
+      parts.reduce((term, part) => term + part, ""),
+    );
   }
 
   /** The parts of which the terms consist. */
   parts(fields: readonly string[]): string[] {
-    return fields.flatMap((field) => [this.#at(field)].flat().filter(isFieldValue).map(partOf));
+    return [...new Set(this.tuples(fields).flat())].map(partOf);
   }
 
   /** One bit for each field with a date whose text is not that of its moment. */
@@ -137,41 +136,64 @@ export class JsonFields {
     view: View = VIEW.moments,
   ): Uint8Array | undefined {
     const { from, to } = range;
-    const terms = this.#terms(fields, view);
-    let first: { item: string; bytes: Uint8Array } | undefined;
-    for (const item of terms.items) {
-      const bytes = encodeUtf8(item);
-      if (first !== undefined && compareBytes(bytes, first.bytes) < 0 === reverse) continue;
-      const term = encodeUtf8(beginningOf(terms, item, Math.max(from.length, to.length)));
-      if (compareBytes(term, from) >= 0 && compareBytes(term, to) < 0) first = { item, bytes };
+    // So a long text beside a list is not copied for each item.
+    const compared = Math.max(from.length, to.length) + 1;
+    let first: Uint8Array[] | undefined;
+    for (const parts of this.#partsOfTerms(fields, view, encodeUtf8)) {
+      const at = first
+        ? parts.findIndex((part, i) => part !== first![i] && compareBytes(part, first![i]!))
+        : 0;
+      if (first && (at < 0 || compareBytes(parts[at]!, first[at]!) < 0 === reverse)) continue;
+      const term = termOf(
+        parts.map((part) => (part.length > compared ? part.subarray(0, compared) : part)),
+      );
+      if (compareBytes(term, from) >= 0 && compareBytes(term, to) < 0) first = parts;
     }
-    return first && encodeUtf8(terms.head + first.item + terms.tail);
+    return first && termOf(first);
   }
 
-  /** None if a field is missing or is no `FieldValue`, or if two are lists: their combinations would be too many. */
-  #terms(fields: readonly string[], view: View = VIEW.moments, store: Store = String): Terms {
-    let [head, tail] = ["", ""];
-    let items: string[] | undefined;
-    for (let at = 0; at < fields.length; at++) {
-      const found = this.#at(fields[at]!);
-      if (Array.isArray(found) && !items)
-        items = found.filter(isFieldValue).map((item) => store(partIn(view, at, item)));
-      else if (!isFieldValue(found)) return NO_TERMS;
-      else if (items) tail += store(partIn(view, at, found));
-      else head += store(partIn(view, at, found));
-    }
-    return { head, items: items ?? [""], tail };
-  }
-
-  /** Whether a client may not write this value. Most values need only a look at the lengths of their lists. */
-  hasTooManyItems(fields: readonly string[]): boolean {
-    if (this.#text.length <= 2 * LIST_ITEMS_MAX) return false;
-    const isLong = (found: unknown): boolean =>
-      Array.isArray(found) && found.length > LIST_ITEMS_MAX;
-    return (
-      fields.some((field) => isLong(fieldAt(this.#parsed, field))) &&
-      isLong(this.#terms(fields).items)
+  /** The parts of each term. Terms with the same value in a field share its part. */
+  #partsOfTerms<Part>(
+    fields: readonly string[],
+    view: View,
+    store: (part: string) => Part,
+  ): Part[][] {
+    const tuples = this.tuples(fields);
+    const partAt = (value: FieldValue, at: number): Part => store(partIn(view, at, value));
+    if (tuples.length <= 1) return tuples.map((tuple) => tuple.map(partAt));
+    const known = fields.map(() => new Map<FieldValue, Part>());
+    return tuples.map((tuple) =>
+      tuple.map((value, at) => kept(known[at]!, value, () => partAt(value, at))),
     );
+  }
+
+  /** Says why a client may not write this value. Most values need only a look at their lists. */
+  whyRefused(fields: readonly string[]): string | undefined {
+    const isLong = (field: string): boolean => {
+      const found = fieldAt(this.#parsed, field);
+      return Array.isArray(found) && found.length > LIST_ITEMS_MAX;
+    };
+    const mayBeLong = this.#text.length > 2 * LIST_ITEMS_MAX;
+    if (!(mayBeLong && fields.some(isLong)) && !this.hasSeveralLists(fields)) return undefined;
+    const { tuples, crossed } = this.#find(fields);
+    const index = `the index on ${fields.join(", ")}`;
+    if (crossed !== undefined) {
+      const [a, b] = crossed.map((at) => JSON.stringify(fields[at]));
+      return `the fields ${a} and ${b} of the value lead into different lists, and ${index} would need an entry for each pair of their items: give each list an index of its own, or keep both fields in the items of one list`;
+    }
+    if (tuples.length <= LIST_ITEMS_MAX) return undefined;
+    return `the value has a list of ${tuples.length} items in ${index}, and ${LIST_ITEMS_MAX} is the most: split the value, or drop the index`;
+  }
+
+  /** Whether several fields lead into lists, the same one or different ones. */
+  hasSeveralLists(fields: readonly string[]): boolean {
+    const isList = (field: string): boolean => Array.isArray(fieldAt(this.#parsed, field));
+    return fields.length > 1 && fields.filter(isList).length > 1;
+  }
+
+  /** Whether different lists have so many combinations that the value gets no terms. */
+  hasTooManyTerms(fields: readonly string[]): boolean {
+    return this.#find(fields).isCut === true;
   }
 
   /** Says why the value has no term. Undefined if it has one. */
@@ -179,54 +201,67 @@ export class JsonFields {
     if (this.#parsed === undefined) return "the value is not valid JSON";
     if (typeof this.#parsed !== "object" || this.#parsed === null || Array.isArray(this.#parsed))
       return "the value is not a JSON object";
-    let list: string | undefined;
     for (const field of fields) {
-      const [found, name] = [this.#at(field), JSON.stringify(field)];
+      const [found, name] = [fieldAt(this.#parsed, field), JSON.stringify(field)];
       if (found === undefined) return `the field ${name} is missing`;
       if (found === null) return `the field ${name} is null`;
       if (isFieldValue(found)) continue;
       if (!Array.isArray(found)) return `the field ${name} is an object`;
-      if (list !== undefined)
-        return `${list} and ${name} are both lists, and only one field may be`;
       if (!found.some(isFieldValue)) return `the list ${name} has no text, number or boolean`;
-      list = name;
     }
-    return undefined;
+    if (this.hasTooManyTerms(fields)) return this.whyRefused(fields);
+    return this.tuples(fields).length > 0 ? undefined : "no item of the list has all the fields";
   }
 
-  /** The values of the fields in each of the `terms`, for people to read. */
-  tuples(fields: readonly string[]): FieldValue[][] {
-    let tuples: FieldValue[][] = this.#terms(fields).items.length === 0 ? [] : [[]];
-    for (const field of fields) {
-      const items = [this.#at(field)].flat().filter(isFieldValue);
-      tuples = tuples.flatMap((tuple) => items.map((item) => [...tuple, item]));
+  /**
+   * The values of the fields in each term. Fields in the same list give one tuple for each item, and different lists
+   * one for each combination. None if a field is missing or is no `FieldValue`.
+   */
+  tuples(fields: readonly string[]): readonly (readonly FieldValue[])[] {
+    const { tuples, isCut } = this.#find(fields);
+    return isCut ? [] : (tuples as readonly FieldValue[][]);
+  }
+
+  #find(fields: readonly string[]): FieldTuples {
+    if (this.#found?.fields === fields) return this.#found.found;
+    let found = tuplesIn(this.#parsed, fields);
+    if (found.tuples.some((tuple) => this.#mayBeRounded(tuple))) {
+      // A number that a double cannot hold gets the digits of the text.
+      this.#withDigits ??= JSON.parse(withNumbersAsText(this.#text));
+      const written = tuplesIn(this.#withDigits, fields).tuples;
+      const numbers = new Map<string, FieldValue>();
+      const exact = (item: unknown, digits: string): unknown =>
+        typeof item === "number" ? kept(numbers, digits, () => numberOf(digits)) : item;
+      const tuples = found.tuples.map((tuple, i) =>
+        tuple.map((item, at) => exact(item, written[i]![at] as string)),
+      );
+      found = { ...found, tuples };
     }
-    return tuples;
+    this.#found = { fields, found };
+    return found;
   }
 
-  /** What a path such as "address.city" leads to. Numbers that a double cannot hold have the digits of the text. */
-  #at(field: string): unknown {
-    const found = fieldAt(this.#parsed, field);
-    if (!this.#mayBeRounded(found)) return found;
-    this.#withDigits ??= JSON.parse(withNumbersAsText(this.#text));
-    const written = fieldAt(this.#withDigits, field);
-    const exact = (item: unknown, digits: unknown): unknown =>
-      typeof item === "number" ? numberOf(digits as string) : item;
-    if (!Array.isArray(found)) return exact(found, written);
-    return found.map((item, i) => exact(item, (written as unknown[])[i]));
-  }
-
-  #mayBeRounded(found: unknown): boolean {
-    const isNumber = (item: unknown): boolean => typeof item === "number";
-    if (!(Array.isArray(found) ? found.some(isNumber) : isNumber(found))) return false;
+  #mayBeRounded(tuple: readonly unknown[]): boolean {
+    if (!tuple.some((item) => typeof item === "number")) return false;
     this.#hasDecimals ??= hasDecimals(this.#text);
-    return this.#hasDecimals || (Array.isArray(found) ? found.some(isInexact) : isInexact(found));
+    return this.#hasDecimals || tuple.some(isInexact);
   }
 }
 
-/** A character has at least one byte. One more is kept, because it may be the second half of a pair. */
-function beginningOf({ head, tail }: Terms, item: string, bytes: number): string {
-  return head.slice(0, bytes + 1) + item + tail.slice(0, bytes + 1);
+/** Most values have no list in their fields, and need no walk. */
+function tuplesIn(json: unknown, fields: readonly string[]): FieldTuples {
+  const found = fields.map((field) => fieldAt(json, field));
+  if (found.some(Array.isArray)) return tuplesAt(json, fields, isFieldValue);
+  return found.every(isFieldValue) ? { tuples: [found] } : NO_TUPLES;
+}
+
+function kept<Key, Value>(known: Map<Key, Value>, key: Key, make: () => Value): Value {
+  if (!known.has(key)) known.set(key, make());
+  return known.get(key)!;
+}
+
+function termOf(parts: readonly Uint8Array[]): Uint8Array {
+  return parts.length === 0 ? new Uint8Array(0) : parts.reduce(joined);
 }
 
 function hasTwoViews(value: unknown): boolean {
@@ -336,15 +371,16 @@ function isTextOfDate(value: unknown): boolean {
 }
 
 /** Says why a client may not write this value to a bucket with these indexes. Undefined if it may. */
-export function whyTooManyItems(
+export function whyListsRefused(
   { encoding, value }: Content,
   indexes: readonly (readonly string[])[],
 ): string | undefined {
+  const list = encoding === "json" && indexes.length > 0 ? value.indexOf(BRACKET) : -1;
+  if (list < 0) return undefined;
   // An item takes two bytes at least.
-  if (encoding !== "json" || indexes.length === 0 || value.length <= 2 * LIST_ITEMS_MAX)
-    return undefined;
+  const mayBeLong = value.length > 2 * LIST_ITEMS_MAX;
+  const mayBeTwo = indexes.some(({ length }) => length > 1) && value.includes(BRACKET, list + 1);
+  if (!mayBeLong && !mayBeTwo) return undefined;
   const json = new JsonFields(value);
-  const fields = indexes.find((each) => json.hasTooManyItems(each));
-  if (fields === undefined) return undefined;
-  return `the value has a list of ${json.terms(fields).length} items in the index on ${fields.join(", ")}, and ${LIST_ITEMS_MAX} is the most: split the value, or drop the index`;
+  return indexes.map((fields) => json.whyRefused(fields)).find((why) => why !== undefined);
 }

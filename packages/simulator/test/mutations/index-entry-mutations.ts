@@ -2,6 +2,7 @@ import { edit, type Mutation, mutationIn, mutationShownBy } from "./mutation.ts"
 
 const TERMS = "shard-engine/indexes/terms.js";
 const scenario = (title: string) => ({ file: "indexes/index-entries.test.ts", title });
+const lists = (title: string) => ({ file: "indexes/several-lists.test.ts", title });
 
 /** The rules by which a replica keeps the entries of an index, broken one by one. */
 export const INDEX_ENTRY_MUTATIONS: readonly Mutation[] = [
@@ -9,6 +10,16 @@ export const INDEX_ENTRY_MUTATIONS: readonly Mutation[] = [
     scenario("long integers keep their digits"),
     "a term has a long integer as JavaScript rounds it",
     edit(TERMS, "numberOf(digits)", "item"),
+  ),
+  mutationShownBy(
+    lists("names a key with too many combinations"),
+    "lists: a query passes over a value that has too many terms",
+    edit("shard-engine/indexes/several-lists.js", "if (longLists === 0)", "if (true)"),
+  ),
+  mutationShownBy(
+    lists("from before the upgrade"),
+    "lists: an index of the last release counts as complete",
+    edit("shard-engine/indexes/shard-indexes.js", "before.length < values.length", "false"),
   ),
   mutationShownBy(
     scenario("each sibling has its entries"),

@@ -51,7 +51,7 @@ export function indexWarnings(bucket: string, state: IndexState, keys = 0): stri
       keys > 0 &&
       `warning: no value has an entry in index ${name}, so its queries find nothing. "coterie explain ${bucket} KEY" says why a key has none`,
     longLists > 0 &&
-      `warning: index ${name} has ${quantityToText(longLists, "key")} with a list of more than 256 items. A write of such a key is refused unless it shortens the list to 256`,
+      `warning: index ${name} has ${quantityToText(longLists, "key")} with a list of more than 256 items, or with two different lists in its fields. A write of such a key is refused unless it leaves one list of 256 items at most`,
   ].filter((each) => each !== false);
 }
 

@@ -62,6 +62,7 @@ async function readIndex(store: NodeStore, request: ReadIndex): Promise<ReadInde
     positions: blocks.finish(),
     bound: last ?? united.bound,
     tooManyAlike: scans.some(({ tooManyAlike }) => tooManyAlike),
+    unindexedRow: scans.find(({ unindexed }) => unindexed)?.unindexed,
     unbuilt: partitionsIf((why) => why === "building"),
     recovering: partitionsIf((why) => why !== "building"),
     entries: scans.reduce((sum, { size }) => sum + (size?.entries ?? 0), 0),

@@ -143,7 +143,7 @@ function factsOf({ required, acknowledged }: Receipt): SpanFacts {
 }
 
 /** The key as text, or in hexadecimal digits if it is no text. */
-function keyText(key: Uint8Array): string {
+export function keyText(key: Uint8Array): string {
   try {
     return shortened(decodeUtf8(key));
   } catch (error) {

@@ -16,6 +16,7 @@ import {
   withSurplus,
 } from "../../local/wire/index-entries.ts";
 import { type Coverage, coverageOf, type Need } from "./index-coverage.ts";
+import { unindexedKey } from "./unindexed-key.ts";
 
 export type IndexStepParts = CoreWith<"cluster" | "peers" | "ringGossip" | "replicas">;
 
@@ -200,6 +201,7 @@ export class IndexStep {
     for (const [node, reply] of this.#replies) {
       if (typeof reply === "string") continue;
       if (reply.tooManyAlike) return this.#cannotSort();
+      if (reply.unindexedRow) return unindexedKey(this.#read.name, reply.unindexedRow);
       if (reply.lacks.size < this.#coverage.partitionsOf.get(node)!.length) heard.push(node);
       answers.push({ positions: positionsIn(reply.positions), bound: reply.bound });
     }

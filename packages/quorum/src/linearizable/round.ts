@@ -92,7 +92,7 @@ const NOBODY: NodeGroup = new Set();
  * replicas at which the key is dormant. The result is undefined while the answers of a majority are missing.
  */
 export function readVerdict(
-  { epoch, writeGroups }: LinearizablePlacement,
+  { epoch, writeGroups }: Pick<LinearizablePlacement, "epoch" | "writeGroups">,
   n: number,
   held: ReadonlyMap<NodeId, Ballot | undefined>,
   dormant: NodeGroup = NOBODY,

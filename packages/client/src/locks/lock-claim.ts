@@ -131,6 +131,10 @@ export class LockClaim {
   /** The claims that are ahead in the queue, and when the first of them has last changed. */
   #ahead: readonly string[] = [];
   #movedMs = Number.NEGATIVE_INFINITY;
+  /** By how many places the claim has advanced at its last read. */
+  #advanced = 0;
+  /** The last two measures of the time for one place. The shorter one counts, so one slow holder misleads nobody. */
+  #turnsMs: readonly [number, number] = [0, 0];
   /** A write that was sent and not settled. It is repeated as it was. */
   #pending: LockWrite | undefined;
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
@@ -219,12 +223,18 @@ export class LockClaim {
 
   #pauseAfter({ readMs, sinceMs }: Sighting): number {
     if (this.#watch === "quiet") return Number.POSITIVE_INFINITY;
-    // Every change wakes all waiters. Those far behind need not read each time.
-    const placeMs = POLL_MS.min * this.#ahead.length;
+    // Every change wakes all waiters. Those far behind need not read before half of their wait is over.
+    const { length } = this.#ahead;
+    const placeMs = Math.max(POLL_MS.min * length, ((length - 1) * Math.min(...this.#turnsMs)) / 2);
     if (this.#watch === "changed") return Math.min(placeMs, POLL_MS.max);
     // A free lock always has version 0, so only the queue shows that it was used between two reads.
     const quietMs = readMs - Math.max(sinceMs, this.#movedMs);
     return Math.min(Math.max(quietMs / 2, POLL_MS.min + placeMs), POLL_MS.max);
+  }
+
+  /** False while the queue moves faster than this claim reads it. A watch would end at once then. */
+  get needsWatch(): boolean {
+    return this.#advanced < 2 || this.#ahead.length < 2;
   }
 
   /** This only decides when the claim reads again. */
@@ -234,6 +244,9 @@ export class LockClaim {
 
   /** These claims are ahead in the queue (`LockQueue`). That can only delay this one, so the rules hold as before. */
   sawAhead(ids: readonly string[], monotonicMs: number): void {
+    this.#advanced = this.#ahead.length - ids.length;
+    if (this.#advanced > 0)
+      this.#turnsMs = [this.#turnsMs[1], (monotonicMs - this.#movedMs) / this.#advanced];
     if (ids[0] !== this.#ahead[0]) this.#movedMs = monotonicMs;
     this.#ahead = ids;
   }

@@ -430,6 +430,7 @@ class LockKeeper {
 
   /** Lets the claim rest until the lock changes, or the queue before it. */
   async #watchFrom(version: number): Promise<void> {
+    if (!this.#claim.needsWatch) return;
     const keys = [{ key: this.#name, version }];
     if (this.#queue.ahead.length > 0) keys.push(this.#queue.lastRead);
     else if (this.#claim.rival === undefined) return;

@@ -7,6 +7,7 @@ import {
   type Change,
   type CoveredEntries,
   countOf,
+  decodeConcerned,
   type Entry,
   encodeEntry,
   FoundEntries,
@@ -20,6 +21,7 @@ import {
 } from "@coterie/data-types";
 import {
   decodeContextToken,
+  EMPTY_VERSIONS,
   encodeContextToken,
   highestTimestamp,
   type Version,
@@ -133,6 +135,23 @@ export function lookUpRemovals(
     }
   }
   return [...found, ...counts];
+}
+
+/**
+ * The part of an encoded key that `lookUpRemovals` needs for a request that only removes single items: those items, the
+ * tombstones, and the traces of the request itself. Undefined if it needs the whole key.
+ */
+export function partToLookUp(request: UpdateRequest, versions: Uint8Array): VersionSet | undefined {
+  const changes: Change[] = [];
+  for (const intent of request.changes.filter(isRemoval).map(intentOf)) {
+    if (!("removal" in intent) || intent.removal.type === "all") return undefined;
+    changes.push({ type: "write", entry: encodeEntry(intent.removal.entry) });
+  }
+  if (changes.length === 0 || request.atLeast !== undefined) return undefined;
+  const seen = { context: EMPTY_VERSIONS.context, follows: [] };
+  const operationId = toHex(request.operationId);
+  const { set } = decodeConcerned(versions, [{ changes, seen, operationId }]);
+  return wasCarriedOut(request, set) ? undefined : set;
 }
 
 /** Whether a request was carried out, as far as a read shows. One that only asks may have no operation id. */

@@ -1,6 +1,5 @@
 import type { Bucket } from "@coterie/quorum";
 import { contextOwnerOf } from "@coterie/shard-engine";
-import type { VersionSet } from "@coterie/versions";
 import {
   AtLeastSchema,
   create,
@@ -16,7 +15,7 @@ import { receiptToWire } from "../../local/wire/write-response.ts";
 import type { CoordinatorAdapter } from "../coordinator-adapter.ts";
 import type { RequestTarget } from "../key-request.ts";
 import { contextOf } from "../read-answer.ts";
-import { isRemoval, lookUpRemovals, wasCarriedOut } from "./data-type-changes.ts";
+import { isRemoval, lookUpRemovals, partToLookUp, wasCarriedOut } from "./data-type-changes.ts";
 import { decodedRead } from "./typed-answer.ts";
 
 /** A removal from a key with data types must name the entries that it removes. This class finds them, on any node. */
@@ -26,7 +25,7 @@ export class RemovalFinder {
    * Of the requests that share a read, only the first replaces its tombstones. Otherwise each would inherit all the
    * operations that they follow, and add up to 16 KiB to the row.
    */
-  readonly #usedReads = new WeakSet<VersionSet>();
+  readonly #usedReads = new WeakSet<object>();
 
   constructor(reader: Pick<CoordinatorAdapter, "read">) {
     this.#reader = reader;
@@ -52,7 +51,12 @@ export class RemovalFinder {
     const read = async (count: number | undefined, strict: boolean, monotonic: boolean) => {
       const consistency = { count, level: undefined, strict, eachRegion };
       const got = await this.#reader.read(target, consistency, monotonic, atLeast);
-      return isFailure(got) ? got : { set: decodedRead(got).set, receipt: got.receipt };
+      if (isFailure(got)) return got;
+      const isFirst = !this.#usedReads.has(got);
+      this.#usedReads.add(got);
+      // Further requests of the same read share the whole key, which is decoded once.
+      const part = isFirst ? partToLookUp(request, got.versions) : undefined;
+      return { set: part ?? decodedRead(got).set, receipt: got.receipt, isFirst };
     };
     let found = await read(r, strict, monotonic);
     if (!monotonic && "set" in found && wasCarriedOut(request, found.set)) {
@@ -66,8 +70,7 @@ export class RemovalFinder {
       }
     }
     if (!("set" in found)) return found;
-    const isFirst = !this.#usedReads.has(found.set);
-    this.#usedReads.add(found.set);
+    const { isFirst } = found;
     const changes = lookUpRemovals(request, found.set, contextOwnerOf(target.rowKey), isFirst);
     if ("whyInvalid" in changes) return failure(Error_Code.INVALID, changes.whyInvalid);
     if (wasCarriedOut(request, found.set)) {

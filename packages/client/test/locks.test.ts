@@ -1,4 +1,4 @@
-import { encodeUtf8 } from "@coterie/core";
+import { decodeUtf8, encodeUtf8 } from "@coterie/core";
 import { ClientCallSchema, create, Encoding, Error_Code, PutRequestSchema } from "@coterie/wire";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { CoterieError, type Leadership, type Lock, type LockHolder } from "../src/core.ts";
@@ -551,6 +551,23 @@ test("a waiter that has only seen the lock free looks often while its queue move
   const { tookMs } = await taken(cluster.store.lock("job"));
   expect(tookMs).toBeGreaterThanOrEqual(3_000);
   expect(tookMs).toBeLessThan(3_080);
+});
+
+test("a waiter far behind does not read the queue at each of its moves", async () => {
+  const locks = cluster.store.bucket<string[]>("locks", { mode: "linearizable" });
+  const others = Array.from({ length: 20 }, (_, at) => `waiter ${at}`);
+  await cluster.outcome(locks.put(".waiters/job", others));
+  for (const at of others.keys()) {
+    const move = () => void locks.update(".waiters/job", (ids) => ids?.slice(1));
+    cluster.time.after(200 * (at + 1), move);
+  }
+  let looks = 0;
+  script((call, ...rest) => {
+    if (call.body.case === "get" && decodeUtf8(call.body.value.key) === "job") looks++;
+    return obeyed(call, ...rest);
+  });
+  await taken(cluster.store.lock("job"));
+  expect(looks).toBeLessThan(2 * others.length);
 });
 
 const THROWN = [new Error("no watchdog"), new CoterieError("UNAVAILABLE", "no watchdog")];

@@ -32,7 +32,7 @@ export interface FieldTuples {
   readonly isCut?: boolean;
 }
 
-/** The tuples of some of the paths, with holes for the others. `inList` is one of these paths that leads into a list. */
+/** The tuples of some of the paths, with holes for the others. `inList` is one of them that leads into a list. */
 interface PartialTuples extends FieldTuples {
   readonly inList?: number | undefined;
 }

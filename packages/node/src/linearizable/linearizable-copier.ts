@@ -258,7 +258,7 @@ export class LinearizableCopier {
     return "damaged linearizable keys were dropped: their partition has to recover anew";
   }
 
-  /** Replaces the keys of this layout by what the sources have, if anything, unless they were written since the loss. */
+  /** Replaces the keys of this layout by those of the sources, if any, unless they were written since the loss. */
   async #forget(
     ring: RingView,
     partition: number,

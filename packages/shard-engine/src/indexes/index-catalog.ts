@@ -247,7 +247,7 @@ export class IndexCatalog {
   }
 }
 
-/** Release 0.9.0 would take a further field for a part of the definition. So there is none before any row is complete. */
+/** Release 0.9.0 would take a further field for a part of the definition. So there is none below level 10. */
 function completionOf({ incompleteFrom, definition }: Index): Pick<Saved, "completeTo"> {
   if (definition.fields.length < 2 || incompleteFrom?.length === 0) return {};
   return { completeTo: incompleteFrom ? toHex(incompleteFrom) : null };

@@ -8,9 +8,9 @@ import {
 } from "./endpoints/buckets.ts";
 import { disableFeed, enableFeed, feedCursor, readFeed, watch } from "./endpoints/changes.ts";
 import { changeKey } from "./endpoints/data-types.ts";
-import { addIndex, dropIndex, queryIndex } from "./endpoints/indexes.ts";
+import { addIndex, countMatches, dropIndex, queryIndex } from "./endpoints/indexes.ts";
 import { deleteKey, getKey, putKey, touchKey } from "./endpoints/keys.ts";
-import { listKeys } from "./endpoints/listings.ts";
+import { countKeys, listGroups, listKeys, sizeKeys } from "./endpoints/listings.ts";
 import { getLock, releaseLock, renewLock, takeLock } from "./endpoints/locks.ts";
 import { clearKeys, readMany, writeMany } from "./endpoints/many-keys.ts";
 import { commit } from "./endpoints/transactions.ts";
@@ -26,8 +26,9 @@ export const API: readonly Endpoint[] = [
     id: `${each.id}ByQuery`,
     path: "/v1/buckets/{bucket}/key",
   })),
-  ...[touchKey, listKeys, readMany, writeMany, clearKeys, commit],
-  ...[queryIndex, addIndex, dropIndex],
+  ...[touchKey, readMany, writeMany, clearKeys, commit],
+  ...[listKeys, countKeys, sizeKeys, listGroups],
+  ...[countMatches, queryIndex, addIndex, dropIndex],
   ...[watch, readFeed, feedCursor, enableFeed, disableFeed],
   ...[takeLock, renewLock, releaseLock, getLock],
   ...[listBuckets, getBucket, createBucket, alterBucket, dropBucket],

@@ -1,6 +1,6 @@
 // The parameters that several endpoints take. Their schemas check the requests, and describe them in /openapi.json.
 import { isUtf8 } from "node:buffer";
-import type { CallOptions, Key, PutOptions, RawBucket } from "@coterie/client";
+import type { CallOptions, Key, KeyRange, PutOptions, RawBucket } from "@coterie/client";
 import { durationMsOf } from "@coterie/core";
 import * as z from "zod";
 import { LIMITS } from "./limits.ts";
@@ -134,11 +134,34 @@ export const EXPIRY = {
 
 export const RANGE = {
   prefix: name("Only keys that begin with this.").optional(),
-  from: name("In a group: the lowest key.").optional(),
-  to: name("In a group: only keys below this one.").optional(),
-  after: name("In a group: only keys after this one, in the direction of the read.").optional(),
-  reverse: flag("In a group: the highest key comes first.").optional(),
+  from: name("The lowest key.").optional(),
+  to: name("Only keys below this one.").optional(),
+  after: name("Only keys after this one, in the direction of the read.").optional(),
+  reverse: flag("The highest key comes first.").optional(),
   limit: whole(1, 1_000, "The highest number of entries. Default 100.").optional(),
+};
+
+/** The keys that a listing, a count or a clear is about. Without `group`, the bounds apply within each group. */
+export const SELECTION = {
+  ...BUCKET,
+  ...GROUP,
+  groupPrefix: name("Only keys in the groups whose names begin with this.").optional(),
+  prefix: RANGE.prefix,
+  from: RANGE.from,
+  to: RANGE.to,
+};
+
+export const BOUNDS = ["groupPrefix", "prefix", "from", "to"] as const;
+
+export const AFTER_GROUP = {
+  afterGroup: name("Without `group`: the group of the key in `after`, if it has one.").optional(),
+};
+
+export const GROUP_RANGE = {
+  prefix: name("Only groups whose names begin with this.").optional(),
+  after: name("Only groups after this one, in the direction of the read.").optional(),
+  reverse: flag("The highest name comes first.").optional(),
+  limit: RANGE.limit,
 };
 
 /** The values of some parameters, after their check. */
@@ -163,6 +186,14 @@ export function quorumOf(
     if (required > owners && required <= n) throw tooFewNodes(required, owners);
   }
   return { level, regions, strict: strict || undefined, monotonic };
+}
+
+/** It has only the bounds that are given, because a clear refuses one that is undefined. */
+export function selectionOf(asked: Asked<typeof SELECTION>): KeyRange {
+  if (asked.group !== undefined && asked.groupPrefix !== undefined)
+    throw invalid("pass group or groupPrefix, not both");
+  const given = BOUNDS.filter((bound) => asked[bound] !== undefined);
+  return Object.fromEntries(given.map((bound) => [bound, asked[bound]]));
 }
 
 export function expiryOf({ ttl, expiresAt }: Asked<typeof EXPIRY>): PutOptions {

@@ -1,5 +1,5 @@
 import * as fc from "fast-check";
-import { describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { partsOf } from "../src/entries.ts";
 import { JSON_BODY, twoGateways } from "./two-gateways.ts";
 
@@ -41,27 +41,93 @@ describe("listings", () => {
     },
   );
 
-  test("a whole bucket is listed once, with its groups and keys that are no text", async () => {
-    const paths = ["a", "%FF", "b?group=g", "c?group=g", "d?group=%FE"];
-    for (const path of paths) await world.one.send(`PUT whole/keys/${path}`, {}, [1]);
-    const all = (await pages("whole/keys?limit=1&values=false")).flat();
-    expect(all.map(({ key, group, value }) => JSON.stringify([key, group, value])).sort()).toEqual([
-      '["a",null,null]',
-      '["b","g",null]',
-      '["c","g",null]',
-      '["d",{"base64":"/g=="},null]',
-      '[{"base64":"/w=="},null,null]',
-    ]);
-    const { next } = (await world.one.send("GET whole/keys?limit=1")).json;
-    for (const line of [
-      `lww/keys?cursor=${next}`,
-      `whole/keys?cursor=${next.slice(0, -3)}`,
-      "whole/keys?from=a",
-    ])
-      expect((await world.one.send(`GET ${line}`)).status).toBe(400);
-    const later = Buffer.from(JSON.stringify(["whole", "YQ==", "", 1])).toString("base64url");
-    const refused = await world.one.send(`GET whole/keys?cursor=${later}`);
-    expect(refused.json.detail).toContain("newer release");
+  describe.each(["siblings", "lww", "linearizable"])("a whole %s bucket", (mode) => {
+    const name = `whole-${mode}`;
+    const ORDER = ["a", "b", "%FF", "b?group=t/1", "c?group=t/1", "a?group=t/2", "d?group=%FE"];
+    const get = async (rest: string) => (await world.one.send(`GET ${name}/${rest}`)).json;
+    /** Each key as its place in `ORDER`, which is also its value. */
+    const places = async (query: string) =>
+      (await pages(`${name}/keys?limit=2&${query}`)).flat().map(({ value }) => Number(value));
+    beforeAll(async () => {
+      await world.one.send(`PUT ${name}?mode=${mode}`);
+      for (const [at, path] of [...ORDER.entries()].reverse())
+        await world.one.send(`PUT ${name}/keys/${path}`, JSON_BODY, `${at}`);
+    });
+
+    test.each([
+      ["", [0, 1, 2, 3, 4, 5, 6]],
+      ["reverse", [6, 5, 4, 3, 2, 1, 0]],
+      ["from=b&to=d", [1, 3, 4]],
+      ["prefix=a&reverse", [5, 0]],
+      ["groupPrefix=t/", [3, 4, 5]],
+      ["groupPrefix=%FE", [6]],
+      ["after=b&afterGroup=", [2, 3, 4, 5, 6]],
+      ["after=b&afterGroup=t/1", [4, 5, 6]],
+    ])("is listed in order and in pages with %j", async (query, expected) => {
+      expect(await places(query)).toEqual(expected);
+    });
+
+    test("names its groups, and keys that are no text", async () => {
+      const { entries } = await get("keys?values=false");
+      expect([entries[2].key, entries[3].group, entries[6].group, entries[0].value]).toEqual([
+        { base64: "/w==" },
+        "t/1",
+        { base64: "/g==" },
+        undefined,
+      ]);
+    });
+
+    test.each([
+      ["", 7],
+      ["group=t/1", 2],
+      ["group=t/1&from=c", 1],
+      ["groupPrefix=t/&to=c", 2],
+      ["prefix=z", 0],
+    ])("is counted and sized with %j", async (query, keys) => {
+      expect(await get(`count?${query}`)).toEqual({ keys });
+      expect(await get(`size?${query}`)).toEqual({ keys, bytes: 2 * keys });
+    });
+
+    test.each([
+      ["limit=3", ["t/1", "t/2", { base64: "/g==" }], false],
+      ["limit=1&after=", ["t/1"], true],
+      ["prefix=t/&after=t/1", ["t/2"], false],
+      ["reverse&limit=2&base64Keys", ["/g==", "dC8y"], true],
+    ])("has its groups listed with %j", async (query, groups, more) => {
+      expect(await get(`groups?${query}`)).toEqual({ groups, more });
+    });
+
+    test("refuses a cursor that does not continue this listing", async () => {
+      const { next } = await get("keys?limit=1");
+      for (const line of [
+        `lww/keys?cursor=${next}`,
+        `${name}/keys?cursor=${next.slice(0, -3)}`,
+        `${name}/keys?cursor=${next}&reverse`,
+        `${name}/keys?cursor=${next}&group=t/1`,
+      ])
+        expect((await world.one.send(`GET ${line}`)).status, line).toBe(400);
+    });
+  });
+
+  test.each(["whole", "0-whole"])("a cursor of 0.9.0 for bucket %s is refused", async (name) => {
+    const cursor = Buffer.from(JSON.stringify([name, "YQ==", ""])).toString("base64url");
+    expect((await world.one.send(`GET ${name}/keys?cursor=${cursor}`)).json).toMatchObject({
+      status: 400,
+      detail: expect.stringMatching(/0\.9\.0.*another order.*from the start/),
+    });
+  });
+
+  test.each([
+    ["keys?group=g&groupPrefix=g", {}, "not both"],
+    ["count?group=g&groupPrefix=g", {}, "not both"],
+    ["keys?afterGroup=g", {}, "pass both"],
+    ["keys?group=g&after=a&afterGroup=g", {}, "for a whole bucket"],
+    ["keys", { "coterie-bookmark": "new" }, "needs the parameter group"],
+    ["size?limit=1", {}, "no parameter"],
+    ["count?from=b&to=a", {}, "from"],
+  ])("%s %j is refused", async (rest, headers, words) => {
+    const { json } = await world.one.send(`GET lww/${rest}`, headers);
+    expect(json).toMatchObject({ status: 400, detail: expect.stringContaining(words) });
   });
 
   test("a page of large values ends early", async () => {

@@ -26,6 +26,8 @@ test.each(["lww", "linearizable"])(
     const numbers = 'equals=["de"]&from=0&reverse=true&limit=2';
     expect(await keys(numbers)).toEqual(["k3", "k2"]);
     expect(await keys(`${numbers}&cursor=${(await page(numbers)).next}`)).toEqual(["k1"]);
+    const counted = await other.send(`GET ${path}/count?${encodeURI('equals=["de"]&from=0')}`);
+    expect(counted.json).toEqual({ keys: 3 });
     const decimal = "10115.000000000000000001";
     await one.send(`PUT ${mode}/keys/k4`, JSON_BODY, `{"land":"de","zip":${decimal}}`);
     expect(await keys(`equals=["de",${decimal}]`)).toEqual(["k4"]);

@@ -48,7 +48,9 @@ describe.each(["siblings", "lww", "linearizable"])("in a bucket with the mode %s
       "",
       "prefix=",
       "group=g&from=",
-      "from=a&prefix=a",
+      "from=a",
+      "groupPrefix=",
+      "group=g&groupPrefix=g",
       "confirm=other&group=g",
       "group=g&limit=1",
     ])
@@ -65,6 +67,24 @@ describe.each(["siblings", "lww", "linearizable"])("in a bucket with the mode %s
       { deleted: 3 },
       "------",
     ]);
+  });
+
+  test("a clear deletes a prefix of groups, or a range in each group", async () => {
+    const name = `tenants-${bucket}`;
+    await world.one.send(`PUT ${name}?mode=${bucket}`);
+    const keys = [undefined, "t/1", "t/2", "u"].flatMap((group) =>
+      ["a", "t/"].map((key) => ({ key, group })),
+    );
+    await post(
+      `${name}/write`,
+      keys.map(({ key, group }) => ({ put: key, group, value: "x" })),
+    );
+    const leftBy = async (query: string) => {
+      await post(`${name}/clear?${query}`);
+      return (await valuesOf(name, keys)).map((value = "-") => value).join("");
+    };
+    expect(await leftBy("groupPrefix=t/")).toBe("xx----xx");
+    expect(await leftBy(`from=b&confirm=${name}`)).toBe("x-----x-");
   });
 });
 

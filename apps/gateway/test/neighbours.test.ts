@@ -93,6 +93,8 @@ test("a quorum that can never be met is refused for good, and without a try", as
   for (const line of [
     "GET lww/keys?r=4",
     "GET five/keys?",
+    "GET five/count?",
+    "GET five/groups?",
     "GET five/keys/a?",
     "GET five/watch?key=a",
     "PUT five/keys/a?level=all",

@@ -14,7 +14,7 @@ import {
   TIMEOUT,
 } from "../parameters.ts";
 import { changedSchema, shown } from "./buckets.ts";
-import { PAGE, pageSchema, pageToJson } from "./listings.ts";
+import { countSchema, PAGE, pageSchema, pageToJson } from "./listings.ts";
 
 const PATH = "/v1/buckets/{bucket}/indexes/{index}";
 const INDEX = { ...BUCKET, index: z.string().describe("The name of the index.") };
@@ -47,21 +47,25 @@ function valuesOf(text: string): IndexValue[] | undefined {
   return values.every((value) => value !== undefined) ? values : undefined;
 }
 
+const QUERY = {
+  ...INDEX,
+  equals: inJson(
+    valuesOf,
+    'a JSON list of strings, numbers or booleans, such as ["ada",5]',
+    "The values of the first fields, as a JSON list.",
+  ),
+  from: bound("The lowest value of the next field, as JSON."),
+  to: bound("Only values of the next field below this one, as JSON."),
+  prefix: z.string().optional().describe("The next field begins with this text."),
+};
+
 export const queryIndex = endpoint({
   id: "queryIndex",
   method: "GET",
   path: PATH,
   summary: "Read a page of the keys whose values have certain fields",
   parameters: {
-    ...INDEX,
-    equals: inJson(
-      valuesOf,
-      'a JSON list of strings, numbers or booleans, such as ["ada",5]',
-      "The values of the first fields, as a JSON list.",
-    ),
-    from: bound("The lowest value of the next field, as JSON."),
-    to: bound("Only values of the next field below this one, as JSON."),
-    prefix: z.string().optional().describe("The next field begins with this text."),
+    ...QUERY,
     reverse: flag("The highest values come first.").optional(),
     limit: RANGE.limit,
     ...PAGE,
@@ -78,6 +82,21 @@ export const queryIndex = endpoint({
       await roomForPage();
       const page = await bucket.index(asked.index).range({ ...query, ...read, ...caller.limits() });
       return { body: pageToJson(page, asked) };
+    }),
+});
+
+export const countMatches = endpoint({
+  id: "countMatches",
+  method: "GET",
+  path: `${PATH}/count`,
+  summary: "Count the keys whose values have certain fields",
+  parameters: { ...QUERY, ...READ },
+  answers: { 200: { description: "Of the keys that the query would return.", body: countSchema } },
+  answer: (asked, { buckets, caller, lasts }) =>
+    buckets.use(asked, caller, async (bucket) => {
+      const { index, equals, from, to, prefix, r } = asked;
+      const read = { r, ...quorumOf(asked, bucket, "r"), ...caller.limitsOfScan(lasts()) };
+      return json({ keys: await bucket.index(index).count({ equals, from, to, prefix, ...read }) });
     }),
 });
 

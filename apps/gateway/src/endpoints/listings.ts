@@ -1,21 +1,25 @@
-// Pages of a group's keys, and of all keys of a bucket.
-import type { RangeOptions, RangePage, RawBucket, RawEntry, ReadOptions } from "@coterie/client";
+// Pages and counts of the keys of a bucket or a group, and the groups of a bucket.
+import type { CountOptions, RangeOptions, RangePage, RawEntry } from "@coterie/client";
 import * as z from "zod";
-import { endpoint } from "../endpoint.ts";
+import { type Endpoint, endpoint, json } from "../endpoint.ts";
 import { LIMITS } from "../limits.ts";
+import { nameSchema, nameToJson } from "../names.ts";
 import {
+  AFTER_GROUP,
   type Asked,
   BASE64_KEYS,
   BOOKMARK,
   BUCKET,
   flag,
-  GROUP,
+  GROUP_RANGE,
   quorumOf,
   RANGE,
   READ,
+  SELECTION,
+  selectionOf,
 } from "../parameters.ts";
 import { invalid } from "../problem.ts";
-import { bufferOf, type Shown, stateSchema, stateToJson } from "../values.ts";
+import { type Shown, stateSchema, stateToJson } from "../values.ts";
 
 export const pageSchema = z
   .object({
@@ -29,35 +33,111 @@ export const PAGE = {
   values: flag("With `false`, the entries have no values.").optional(),
 };
 
-const LIST = {
-  ...BUCKET,
-  ...GROUP,
-  ...RANGE,
-  ...PAGE,
-  ...BASE64_KEYS,
-  ...READ,
-  ...BOOKMARK,
-};
+export const countSchema = z.object({ keys: z.int() }).meta({ id: "Count" });
 
-/** The bucket, and the last key of a page with its group. */
-const cursorSchema = z.tuple([z.string(), z.base64().min(1), z.base64()], z.unknown());
+/** Release 0.9.0 listed a whole bucket in the order of hashes. Its cursors are JSON lists in base64, and never hex. */
+const CURSOR_BY_HASH = /^Wy[IJ]/;
 
 export const listKeys = endpoint({
   id: "list",
   method: "GET",
   path: "/v1/buckets/{bucket}/keys",
-  summary: "Read a page of a group's keys in order, or of all keys of a bucket",
-  parameters: LIST,
+  summary: "Read a page of the keys of a bucket or a group, in order",
+  parameters: {
+    ...SELECTION,
+    ...RANGE,
+    ...AFTER_GROUP,
+    ...PAGE,
+    ...BASE64_KEYS,
+    ...READ,
+    ...BOOKMARK,
+  },
   answers: { 200: { description: "One page.", body: pageSchema } },
-  answer: (asked, { buckets, caller, bookmark, lasts, roomForPage }) =>
-    buckets.use(asked, caller, async (bucket) => {
-      const { r, cursor } = asked;
+  async answer(asked, { buckets, caller, bookmark, lasts, roomForPage }) {
+    const { group, r, cursor } = asked;
+    if (CURSOR_BY_HASH.test(cursor ?? ""))
+      throw invalid(
+        "the cursor is from release 0.9.0, which listed a bucket in another order, so keys would be skipped: list from the start",
+      );
+    if (bookmark !== undefined && group === undefined)
+      throw invalid("Coterie-Bookmark needs the parameter group");
+    // After a key without a group, a loop passes the empty text.
+    const afterGroup = asked.afterGroup || undefined;
+    const range = { ...selectionOf(asked), ...rangeOf(asked), afterGroup, cursor, bookmark };
+    return buckets.use(asked, caller, async (bucket) => {
       const read = { r, ...quorumOf(asked, bucket, "r") };
       await roomForPage();
-      const page = await (asked.group === undefined
-        ? pageOfBucket(bucket, asked, { ...read, ...caller.limitsOfScan(lasts()) })
-        : bucket.range({ ...read, ...rangeOf(asked), cursor, bookmark, ...caller.limits() }));
-      return { body: pageToJson(page, asked) };
+      const limits = group === undefined ? caller.limitsOfScan(lasts()) : caller.limits();
+      return { body: pageToJson(await bucket.range({ ...range, ...read, ...limits }), asked) };
+    });
+  },
+});
+
+export const countKeys = counting(
+  "count",
+  "Count the keys of a bucket, a group or a range",
+  countSchema,
+);
+
+export const sizeKeys = counting(
+  "size",
+  "Count the keys of a bucket, a group or a range, and add up their bytes",
+  countSchema
+    .extend({ bytes: z.int().describe("Of the keys and their values, with all siblings.") })
+    .meta({ id: "Size" }),
+);
+
+function counting(id: "count" | "size", summary: string, body: z.ZodType): Endpoint {
+  return endpoint({
+    id,
+    method: "GET",
+    path: `/v1/buckets/{bucket}/${id}`,
+    summary,
+    parameters: { ...SELECTION, ...READ },
+    answers: { 200: { description: "Of the keys that a listing would return.", body } },
+    answer: (asked, { buckets, caller, lasts }) =>
+      buckets.use(asked, caller, async (bucket) => {
+        const options: CountOptions = {
+          ...selectionOf(asked),
+          r: asked.r,
+          ...quorumOf(asked, bucket, "r"),
+          ...caller.limitsOfScan(lasts()),
+        };
+        return json(
+          id === "size" ? await bucket.size(options) : { keys: await bucket.count(options) },
+        );
+      }),
+  });
+}
+
+export const listGroups = endpoint({
+  id: "listGroups",
+  method: "GET",
+  path: "/v1/buckets/{bucket}/groups",
+  summary: "Read a page of the groups that have keys, in the order of their names",
+  parameters: { ...BUCKET, ...GROUP_RANGE, ...BASE64_KEYS, ...READ },
+  answers: {
+    200: {
+      description: "One page.",
+      body: z
+        .object({
+          groups: z.array(nameSchema),
+          more: z.boolean().describe("If true, pass the last group as `after` for the next page."),
+        })
+        .meta({ id: "Groups" }),
+    },
+  },
+  answer: (asked, { buckets, caller, lasts, roomForPage }) =>
+    buckets.use(asked, caller, async (bucket) => {
+      const { prefix, after, reverse, limit = 100, r } = asked;
+      const range = { prefix, after: after || undefined, reverse, limit: limit + 1 };
+      const read = { r, ...quorumOf(asked, bucket, "r") };
+      await roomForPage();
+      const groups = await Array.fromAsync(
+        bucket.groups({ ...range, ...read, ...caller.limitsOfScan(lasts()) }),
+        ({ groupBytes }) => nameToJson(groupBytes, asked),
+      );
+      return json({ groups: groups.slice(0, limit), more: groups.length > limit });
     }),
 });
 
@@ -84,63 +164,4 @@ export function rangeOf({
 export function pageToJson({ entries, next }: RangePage<RawEntry>, shown: Shown): string {
   const states = entries.map((entry) => stateToJson(entry, entry, shown));
   return `{"entries":[${states.join(",")}],"next":${JSON.stringify(next ?? null)}}`;
-}
-
-async function pageOfBucket(
-  bucket: RawBucket,
-  asked: Asked<typeof LIST>,
-  options: ReadOptions,
-): Promise<RangePage<RawEntry>> {
-  const { prefix, cursor, limit = 100 } = asked;
-  for (const name of ["from", "to", "after", "reverse", "Coterie-Bookmark"] as const) {
-    if ((asked[name] ?? false) !== false)
-      throw invalid(`${name} needs the parameter group: all keys of a bucket have no order`);
-  }
-  const start = cursor === undefined ? {} : startOf(cursor, bucket.name);
-  const entries: RawEntry[] = [];
-  let bytes = 0;
-  try {
-    for await (const entry of bucket.entries({ ...options, ...start, prefix })) {
-      if (entries.length === limit || bytes >= LIMITS.pageBytes)
-        return { entries, next: cursorAfter(entries.at(-1)!, bucket.name) };
-      entries.push(entry);
-      for (const sibling of entry.siblings) bytes += sibling.bytes.length;
-    }
-  } catch (error) {
-    // The time is over. The next request goes on behind what this one has found.
-    if (!options.signal?.aborted || entries.length === 0) throw error;
-    return { entries, next: cursorAfter(entries.at(-1)!, bucket.name) };
-  }
-  return { entries, next: undefined };
-}
-
-function cursorAfter(
-  { keyBytes, groupBytes = new Uint8Array() }: RawEntry,
-  bucket: string,
-): string {
-  const names = [keyBytes, groupBytes].map((bytes) => bufferOf(bytes).toString("base64"));
-  return Buffer.from(JSON.stringify([bucket, ...names])).toString("base64url");
-}
-
-function startOf(
-  cursor: string,
-  bucket: string,
-): { after: Buffer; afterGroup: Buffer | undefined } {
-  const [name, key = "", group = "", ...further] = fieldsOf(cursor) ?? [];
-  if (name !== bucket)
-    throw invalid("the cursor is damaged, or of another listing: pass `next` of a page unchanged");
-  if (further.length > 0)
-    throw invalid(
-      "the cursor is from a newer release: upgrade this gateway, or list from the start",
-    );
-  const afterGroup = group === "" ? undefined : Buffer.from(group, "base64");
-  return { after: Buffer.from(key, "base64"), afterGroup };
-}
-
-function fieldsOf(cursor: string): z.infer<typeof cursorSchema> | undefined {
-  try {
-    return cursorSchema.parse(JSON.parse(Buffer.from(cursor, "base64url").toString()));
-  } catch {
-    return undefined;
-  }
 }

@@ -9,14 +9,15 @@ import { nameSchema } from "../names.ts";
 import {
   BASE64_KEYS,
   BOOKMARK,
+  BOUNDS,
   BUCKET,
   FENCE,
-  GROUP,
   IDEMPOTENCY_KEY,
   MONOTONIC,
   quorumOf,
-  RANGE,
   READ,
+  SELECTION,
+  selectionOf,
   WRITE,
 } from "../parameters.ts";
 import { invalid, Problem, problemOf, resultSchema, unlessRepeated } from "../problem.ts";
@@ -220,15 +221,11 @@ export const clearKeys = endpoint({
   path: "/v1/buckets/{bucket}/clear",
   summary: "Delete the keys of a group, of a range or with a prefix. Concurrent writes may stay",
   parameters: {
-    ...BUCKET,
-    ...GROUP,
-    prefix: RANGE.prefix,
-    from: RANGE.from,
-    to: RANGE.to,
+    ...SELECTION,
     confirm: z
       .string()
       .optional()
-      .describe("Without `group` and `prefix`: the name of the bucket."),
+      .describe("Without `group`, `groupPrefix` and `prefix`: the name of the bucket."),
     ...WRITE,
   },
   answers: {
@@ -238,17 +235,19 @@ export const clearKeys = endpoint({
     },
   },
   async answer(asked, { buckets, caller, lasts }) {
-    const { group, prefix, from, to, w, confirm } = asked;
-    for (const name of ["prefix", "from", "to"] as const) {
+    const { group, groupPrefix, prefix, w, confirm } = asked;
+    const bounds = selectionOf(asked);
+    for (const name of BOUNDS) {
       // A variable of a script that is empty must not select all keys.
       if (asked[name] === "")
         throw invalid(`${name} is empty: leave it out to delete without this bound`);
-      if (name !== "prefix" && asked[name] !== undefined && group === undefined)
-        throw invalid(`${name} needs the parameter group: all keys of a bucket have no order`);
     }
-    if ((confirm !== undefined || (group ?? prefix) === undefined) && confirm !== asked.bucket)
+    if (
+      (confirm !== undefined || (group ?? groupPrefix ?? prefix) === undefined) &&
+      confirm !== asked.bucket
+    )
       throw invalid(
-        "name a group or a prefix. To delete all keys, confirm must be the name of the bucket",
+        "name a group or a prefix. To delete from the whole bucket, confirm must be the name of the bucket",
       );
     return buckets.use(asked, caller, async (bucket, mode) => {
       if (mode === undefined)
@@ -262,7 +261,6 @@ export const clearKeys = endpoint({
         ...caller.limitsOfScan(lasts({ untilStop: true })),
       };
       try {
-        const bounds = { ...(prefix && { prefix }), ...(from && { from }), ...(to && { to }) };
         return json({ deleted: await bucket.clear({ ...options, ...bounds, w, onProgress }) });
       } catch (error) {
         if (!(error instanceof CoterieError)) throw error;

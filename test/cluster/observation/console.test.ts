@@ -69,10 +69,20 @@ test("a visitor browses every kind of data, and sees a restart also after a relo
     await page.getByRole("row", { name: /^many 75 [\d.]+ KiB lww/ }).waitFor();
 
     await press("many");
-    expect((await allPages(3)).sort()).toEqual([
-      "big /",
-      ...KEYS.flatMap((key) => [key, `${key} /`]),
+    expect(await allPages(4)).toEqual([
+      ...KEYS,
+      ...KEYS.map((key) => `big / ${key}`),
+      ...KEYS.map((key) => `${key} / only`),
     ]);
+    const counted = async (): Promise<string | null> => {
+      await press("Count the keys");
+      return page.locator("output").textContent();
+    };
+    expect(await counted()).toBe("75 keys");
+    await page.getByLabel("Group").fill("k");
+    await press("List groups");
+    expect(await allPages(2)).toEqual(KEYS);
+    expect(await counted()).toBe("25 keys");
     await page.getByLabel("Group").fill("big");
     await press("Open");
     expect(await allPages(2)).toEqual(KEYS);
@@ -81,6 +91,7 @@ test("a visitor browses every kind of data, and sees a restart also after a relo
     await eventually(async () =>
       expect(await page.locator("td.name").allTextContents()).toEqual(KEYS.slice(20)),
     );
+    expect(await counted()).toBe("5 keys");
     await press("k30");
     expect(await page.locator("pre").textContent()).toBe("2");
 
@@ -88,7 +99,7 @@ test("a visitor browses every kind of data, and sees a restart also after a relo
       await press("Data", bucket, "k");
       expect(await page.locator("pre").textContent()).toBe("7");
     }
-    await press("Data", "names", "g /", "inner");
+    await press("Data", "names", "List groups", "g", "inner");
     expect(await page.locator("pre").textContent()).toBe("8");
     await page.getByRole("row", { name: `n1 ${version} ` }).waitFor();
     await press("Data", "towns");
@@ -141,7 +152,7 @@ test("a visitor browses every kind of data, and sees a restart also after a relo
     await page.locator("canvas").nth(5).waitFor();
     expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(360);
 
-    for (const file of ["keys", "key", "value", "download"]) {
+    for (const file of ["keys", "count", "key", "value", "download"]) {
       expect(await (await ask(address, `${file}.json?bucket=typo&key=k`)).text()).toContain(
         "there is no bucket",
       );
@@ -171,7 +182,7 @@ test("a user reads only what the permissions allow, and is told which one is mis
       expect(buckets.map(({ name }) => name)).toEqual(["carts", "likes"]);
     });
     expect((await ask(address, "value.json?bucket=likes&key=k")).status).toBe(200);
-    for (const file of ["keys", "key", "value", "download"]) {
+    for (const file of ["keys", "count", "key", "value", "download"]) {
       for (const bucket of ["carts", "names"]) {
         const answer = await ask(address, `${file}.json?bucket=${bucket}&key=k`);
         expect(await answer.text()).toMatch(new RegExp(`No permission: .*user app .*${bucket}`));

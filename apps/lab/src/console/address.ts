@@ -9,8 +9,10 @@ export interface ConsoleAddress {
   readonly group?: Name | undefined;
   readonly key?: Name | undefined;
   readonly prefix?: string;
+  /** If set, the page lists the groups that begin with it, and no keys. */
+  readonly groupPrefix?: string | undefined;
   /** The last row of each page before this one. */
-  readonly pages?: readonly { readonly after?: Name; readonly afterGroup?: Name }[];
+  readonly pages?: readonly { readonly after?: Name; readonly afterGroup?: Name | undefined }[];
 }
 
 const stored = (): ConsoleAddress => history.state ?? { tab: "Overview" };

@@ -215,16 +215,11 @@ export interface KeyPage {
 }
 
 export type KeyRow =
-  | {
-      readonly type: "group";
-      readonly name: Name;
-      readonly keys: number;
-      readonly hasMore: boolean;
-    }
+  | { readonly type: "group"; readonly name: Name }
   | {
       readonly type: "key";
       readonly name: Name;
-      /** In the result of a query. */
+      /** Absent in the listing of one group. */
       readonly group?: Name;
       readonly preview: string;
       readonly siblings: number;

@@ -7,7 +7,7 @@ import type { Terminal } from "../../shared/output/terminal.ts";
 import { Refusal, servePages } from "../../shared/pages/page-server.ts";
 import { ClusterRecorder } from "./cluster-recorder.ts";
 import { ClusterWatcher } from "./cluster-watcher.ts";
-import { type BrowsedKey, DataBrowser } from "./data-browser.ts";
+import { type BrowsedKey, DataBrowser, type Listing } from "./data-browser.ts";
 
 const PORT = 7481;
 const ANSWER_MS = 5_000;
@@ -54,12 +54,8 @@ export function define(command: Command, terminal: Terminal): void {
               "history.json": forOwner((asked) =>
                 recorder.history.after(Number(asked.get("after"))),
               ),
-              "keys.json": forOwner((asked) =>
-                browser.list(placeIn(asked), asked.get("prefix") ?? "", {
-                  after: bytesIn(asked, "after"),
-                  afterGroup: bytesIn(asked, "afterGroup"),
-                }),
-              ),
+              "keys.json": forOwner((asked) => browser.list(listingIn(asked))),
+              "count.json": forOwner((asked) => browser.count(listingIn(asked))),
               "query.json": forOwner((asked) =>
                 browser.query(
                   placeIn(asked).bucket,
@@ -99,6 +95,16 @@ function placeIn(asked: URLSearchParams): BrowsedKey {
     bucket: asked.get("bucket") ?? "",
     group: bytesIn(asked, "group"),
     key: bytesIn(asked, "key") ?? new Uint8Array(),
+  };
+}
+
+function listingIn(asked: URLSearchParams): Listing {
+  return {
+    ...placeIn(asked),
+    prefix: asked.get("prefix") ?? undefined,
+    groupPrefix: asked.get("groupPrefix") ?? undefined,
+    after: bytesIn(asked, "after"),
+    afterGroup: bytesIn(asked, "afterGroup"),
   };
 }
 

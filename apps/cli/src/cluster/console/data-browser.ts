@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { RawBucket, RawEntry, RawRead } from "@coterie/client";
+import type { LiveGroup, RawBucket, RawEntry, RawRead } from "@coterie/client";
 import { toHex } from "@coterie/core";
 import type { KeyLook, KeyPage, KeyRow, ValueLook } from "@coterie/lab/console";
 import { CliError } from "../../cli-error.ts";
@@ -11,12 +11,8 @@ import { transactionsInWords } from "../transaction-text.ts";
 import { nameOf, previewOf, textOf } from "./stored-text.ts";
 
 const PAGE_ROWS = 20;
-/** A larger group is skipped after this many keys. */
-const COUNTED_KEYS_MAX = 20;
-/** A search by prefix goes through the whole bucket. It must not run on when its user has given up. */
+/** A count grows with its keys, and a search by prefix with the groups. Neither may run on when its user has gone. */
 const SEARCH_MS = 20_000;
-const KEY_BYTES_MAX = 4_096;
-const CONCURRENCY = 8;
 
 interface BucketOrGroup {
   readonly bucket: string;
@@ -27,10 +23,13 @@ export interface BrowsedKey extends BucketOrGroup {
   readonly key: Uint8Array;
 }
 
-/** The last row of the previous page: a key, or a whole group. */
-interface Position {
-  readonly after?: Uint8Array | undefined;
-  readonly afterGroup?: Uint8Array | undefined;
+/** What a page shows. With `groupPrefix`, these are the names of groups, and otherwise keys. */
+export interface Listing extends BucketOrGroup {
+  readonly prefix: string | undefined;
+  readonly groupPrefix: string | undefined;
+  /** The last row of the previous page. */
+  readonly after: Uint8Array | undefined;
+  readonly afterGroup: Uint8Array | undefined;
 }
 
 /** Reads keys and values for the console, with the permissions of its user. All calls throw `CliError`. */
@@ -41,25 +40,23 @@ export class DataBrowser {
     this.#options = options;
   }
 
-  list(place: BucketOrGroup, prefix: string, position: Position): Promise<KeyPage> {
-    return this.#open(place, async (bucket) => {
-      const signal = AbortSignal.timeout(SEARCH_MS);
-      const rows: KeyRow[] = [];
-      try {
-        for await (const row of rowsOf(bucket, prefix, position, signal)) {
-          if (rows.length === PAGE_ROWS) return { rows, hasMore: true };
-          rows.push(row);
-        }
-        return { rows, hasMore: false };
-      } catch (error) {
-        if (!signal.aborted) throw error;
-        if (rows.length > 0) return { rows, hasMore: true };
-        throw new CliError(
-          "unavailable",
-          `no key was found within ${SEARCH_MS / 1_000} s. Open a key by its whole name, or search on with \`coterie keys\``,
-        );
-      }
+  list(listing: Listing): Promise<KeyPage> {
+    const { prefix, groupPrefix, after, afterGroup } = listing;
+    return this.#search(listing, "keys", async (bucket, signal) => {
+      const page = { after, limit: PAGE_ROWS + 1, signal };
+      const rows = await (groupPrefix === undefined
+        ? Array.fromAsync(bucket.entries({ ...page, prefix, afterGroup }), keyRow)
+        : Array.fromAsync(bucket.groups({ ...page, prefix: groupPrefix }), groupRow));
+      return { rows: rows.slice(0, PAGE_ROWS), hasMore: rows.length > PAGE_ROWS };
     });
+  }
+
+  /** The keys of all pages of a listing, or those in its groups. */
+  count(listing: Listing): Promise<number> {
+    const { prefix, groupPrefix } = listing;
+    return this.#search(listing, "count", (bucket, signal) =>
+      bucket.count({ prefix, groupPrefix, signal }),
+    );
   }
 
   /** The first keys whose fields have the values that these words stand for. */
@@ -133,6 +130,22 @@ export class DataBrowser {
     );
   }
 
+  /** `command` does the same work without a time limit. */
+  #search<T>(
+    place: BucketOrGroup,
+    command: string,
+    search: (bucket: RawBucket, signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
+    return this.#open(place, (bucket) => {
+      const signal = AbortSignal.timeout(SEARCH_MS);
+      return search(bucket, signal).catch((error: unknown) => {
+        if (!signal.aborted) throw error;
+        const cure = `\`coterie ${command}\` has no time limit`;
+        throw new CliError("unavailable", `this takes more than ${SEARCH_MS / 1_000} s: ${cure}`);
+      });
+    });
+  }
+
   /** Opens only a bucket that exists, because a read of another one may create it. */
   async #open<T>(
     { bucket: name, group }: BucketOrGroup,
@@ -146,43 +159,8 @@ export class DataBrowser {
   }
 }
 
-/** The keys without a group, and one row for each group. */
-async function* rowsOf(
-  bucket: RawBucket,
-  prefix: string,
-  { after, afterGroup }: Position,
-  signal: AbortSignal,
-): AsyncGenerator<KeyRow> {
-  const entries = bucket.entries({
-    prefix: prefix || undefined,
-    // No key of the group is higher than this one.
-    after: afterGroup ? new Uint8Array(KEY_BYTES_MAX - afterGroup.length).fill(0xff) : after,
-    afterGroup,
-    concurrency: CONCURRENCY,
-    signal,
-  });
-  let group: Uint8Array | undefined;
-  let keys = 0;
-  for await (const entry of entries) {
-    if (group && !(entry.groupBytes && Buffer.compare(group, entry.groupBytes) === 0)) {
-      yield groupRow(group, keys);
-      keys = 0;
-    }
-    group = entry.groupBytes;
-    if (group === undefined) yield keyRow(entry);
-    else if (++keys > COUNTED_KEYS_MAX) break;
-  }
-  if (group !== undefined) yield groupRow(group, keys);
-  if (keys > COUNTED_KEYS_MAX) yield* rowsOf(bucket, prefix, { afterGroup: group }, signal);
-}
-
-function groupRow(group: Uint8Array, keys: number): KeyRow {
-  return {
-    type: "group",
-    name: nameOf(group),
-    keys: Math.min(keys, COUNTED_KEYS_MAX),
-    hasMore: keys > COUNTED_KEYS_MAX,
-  };
+function groupRow({ groupBytes }: LiveGroup): KeyRow {
+  return { type: "group", name: nameOf(groupBytes) };
 }
 
 function keyRow({ keyBytes, groupBytes, siblings }: RawEntry): KeyRow {

@@ -21,7 +21,7 @@ export function Data({ look }: { look: ClusterLook }) {
       <div class="bar">
         <nav class="path" aria-label="Path">
           <Link to={{ tab }}>Buckets</Link> /{" "}
-          <Link to={group ? { tab, bucket } : list}>{bucket}</Link>
+          <Link to={group || !key ? { tab, bucket } : list}>{bucket}</Link>
           {group && (
             <>
               {" "}

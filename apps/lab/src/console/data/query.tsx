@@ -2,8 +2,8 @@ import { useState } from "preact/hooks";
 import type { ConsoleAddress } from "../address.ts";
 import { pathOf, useAnswer } from "../ask.ts";
 import type { KeyPage } from "../cluster-look.ts";
-import { Awaited, Card, Table } from "../parts.tsx";
-import { Row } from "./keys.tsx";
+import { Awaited, Card } from "../parts.tsx";
+import { Rows } from "./keys.tsx";
 
 /** Finds keys of a bucket by one of its indexes. */
 export function Query({
@@ -55,16 +55,7 @@ function Matches({ at, path }: { at: ConsoleAddress; path: string }) {
     <>
       <Awaited answer={answer} />
       {rows?.length === 0 && <p class="hint">No value matches. {advice}</p>}
-      {rows?.[0] && (
-        <Table words={["key", "value"]} figures={["size"]}>
-          {rows.map((row) => {
-            const group = row.type === "key" ? row.group : undefined;
-            return (
-              <Row key={`${group?.base64} ${row.name.base64}`} row={row} at={{ ...at, group }} />
-            );
-          })}
-        </Table>
-      )}
+      {rows?.[0] && <Rows rows={rows} at={at} />}
       {hasMore && <p class="hint">These are the first ones. “coterie query” prints all.</p>}
     </>
   );

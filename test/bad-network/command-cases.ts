@@ -179,10 +179,15 @@ export const COMMAND_CASES: Readonly<Record<string, CommandCase>> = {
   },
   keys: async (trial) => {
     await filled(trial);
-    await trial.reads(
-      cli(trial, `keys ${trial.name}`, (out) => linesOf(out).sort()),
-      [...KEYS],
-    );
+    await trial.reads(cli(trial, `keys ${trial.name}`, linesOf), [...KEYS]);
+  },
+  count: async (trial) => {
+    await filled(trial);
+    await trial.reads(cli(trial, `count ${trial.name}`, Number), KEYS.length);
+  },
+  groups: async (trial) => {
+    await filled(trial, "group");
+    await trial.reads(cli(trial, `groups ${trial.name}`, linesOf), ["group"]);
   },
   range: async (trial) => {
     await filled(trial, "group");

@@ -31,7 +31,7 @@ const everyday: readonly CommandEntry[] = [
   { name: "delete", summary: "delete a key", load: () => import("./keys/delete-command.ts") },
   {
     name: "keys",
-    summary: "list a bucket's keys",
+    summary: "list a bucket's keys in order",
     load: () => import("./keys/keys-command.ts"),
     endsWithReader: true,
   },
@@ -56,8 +56,19 @@ const everyday: readonly CommandEntry[] = [
 const data: readonly CommandEntry[] = [
   {
     name: "range",
-    summary: "read the keys of a group in order",
+    summary: "read the keys of a bucket or a group in order, with their values",
     load: () => import("./keys/range-command.ts"),
+    endsWithReader: true,
+  },
+  {
+    name: "count",
+    summary: "count the keys of a bucket, a group or a range, and their bytes",
+    load: () => import("./keys/count-command.ts"),
+  },
+  {
+    name: "groups",
+    summary: "list a bucket's groups in order",
+    load: () => import("./keys/groups-command.ts"),
     endsWithReader: true,
   },
   {

@@ -4,6 +4,9 @@ import { runHere } from "../test/run-here.ts";
 
 test.each([
   [["bucket", "clear", "carts", "--yes", "--prefix", ""], /--prefix.*It is empty/],
+  [["bucket", "clear", "carts", "--yes", "--group-prefix", ""], /--group-prefix.*It is empty/],
+  [["export", "carts", "--group-prefix", ""], /--group-prefix.*It is empty/],
+  [["range", "carts", ""], /group.*It is empty/],
   [["repair", "--accept-loss", "--bucket", ""], /--bucket.*It is empty/],
   [["repair", "--node", ""], /--node.*It is empty/],
   [["log-level", "debug", "--node", ""], /--node.*It is empty/],

@@ -248,8 +248,37 @@ test.each(Object.keys(USERS).filter((user) => user !== "spy"))(
 
 test("the same calls show the marks to a user who may read everything", async () => {
   const found = await marksInCalls("spy");
-  for (const call of ["get", "listKeys", "listConsumers"])
+  for (const call of ["get", "list", "listKeys", "listConsumers"])
     expect(found).toContain(`${call}: ${DATA}`);
+});
+
+test("a listing of the locks has only permitted names, also in its cursors and counts", async () => {
+  // Hidden names lie before and behind the permitted ones.
+  for (const name of ["own-1", "own-2", "shop"]) await admin.lease(name).take({ ttlMs: 600_000 });
+  const client = kvClient(cluster.node("n1").address, { credentials: teams.credentialsOf("team") });
+  onTestFinished(() => client.close());
+  const listed = async (asked: object) => {
+    const keys: string[] = [];
+    let counted = 0;
+    let after: Uint8Array = new Uint8Array();
+    do {
+      const result = await client.list({ bucket: "locks", limit: 1, after, ...asked });
+      if (result.type !== "ok") throw new Error(result.error.message);
+      const { matches, count, next } = result.response;
+      expect(marksIn(next, [DATA, NAME, "shop", "consumer"])).toEqual([]);
+      keys.push(...matches.map(({ entry }) => Buffer.from(entry!.key).toString()));
+      counted += count?.keys ?? 0;
+      after = next;
+    } while (after.length > 0);
+    return { keys, counted };
+  };
+  expect((await listed({})).keys).toEqual(["own-1", "own-2"]);
+  expect((await listed({ reverse: true })).keys).toEqual(["own-2", "own-1"]);
+  expect(await listed({ countOnly: true })).toEqual({ keys: [], counted: 2 });
+  expect(await listed({ countOnly: true, prefix: encodeUtf8(NAME) })).toMatchObject({ counted: 0 });
+  expect((await listed({ groupsOnly: true })).keys).toEqual([]);
+  expect((await teams.run("team", "count", "locks")).stdout).toBe("2\n");
+  expect((await teams.run("admin", "groups", "locks")).stdout).toBe("consumers\n");
 });
 
 test.each(["unknown", "reader", "writer", "team", "old-team"])(

@@ -321,6 +321,16 @@ test("only an administrator changes the indexes of a bucket, and only readers qu
   expect(codes).toEqual(["ok", "FORBIDDEN", "FORBIDDEN", "ok", "ok", "FORBIDDEN", "FORBIDDEN"]);
 });
 
+test("only readers list a bucket, count its keys or list its groups", async () => {
+  const [reader, writer] = [kvClient(...grpcOf("reader")), kvClient(...grpcOf("writer"))];
+  for (const kind of [{}, { countOnly: true }, { groupsOnly: true }]) {
+    const request = { bucket: "carts", ...kind };
+    expect(await reader.list(request)).toMatchObject({ type: "ok" });
+    expect(await writer.list(request)).toMatchObject({ error: { code: Error_Code.FORBIDDEN } });
+  }
+  for (const client of [reader, writer]) client.close();
+});
+
 test("top shows keys as text, and only to a user who may read their bucket", async () => {
   const top = async (user: string, ...flags: string[]) =>
     (await cluster.run(["top", "--limit", "100", "--tls-cert", tlsOf(user).cert, ...flags])).stdout;

@@ -34,11 +34,14 @@ const ASK = [
   ...["get B k", "keys B", "range B g", "explain B k", "export B", "bucket show B"].flatMap(
     (line) => ["kept", "absent"].map((bucket) => line.replace("B", bucket)),
   ),
+  ...["range B", "count B --bytes", "groups B", "bucket clear B"].flatMap((line) =>
+    ["kept", "absent"].map((bucket) => line.replace("B", bucket)),
+  ),
   ...["join n3", "leave n2", "replace n2 n3", "remove n2", "weight n1 2", "regroup"].map(
     (change) => `ring ${change} --plan`,
   ),
   ...["watch kept k --count 1", "watch absent k --count 1", "feed read absent"],
-  ...["query kept byName", "query absent byName"],
+  ...["query kept byName", "query absent byName", "query kept byName --count"],
   ...["status", "top", "members", "log-level", "bucket list", "user list", "hints", "hints list"],
   ...["ring shares", "ring status", "upgrade status", "consumer list"],
   "undo @/cluster-backup --bucket kept --dry-run",

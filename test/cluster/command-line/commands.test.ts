@@ -233,7 +233,7 @@ test("the command that lists the next page of keys reads as many replicas as the
   const [, next = ""] = /^ {2}coterie (keys pages .*)$/m.exec(first.stderr) ?? [];
   expect(next).toMatch(/--level all --strict/);
   const second = await cluster.run(next.split(" "));
-  expect(`${first.stdout}${second.stdout}`.trim().split("\n").sort()).toEqual(names);
+  expect(`${first.stdout}${second.stdout}`.trim().split("\n")).toEqual(names);
 });
 
 test("without --json people get words, without colours where there is no terminal", async () => {

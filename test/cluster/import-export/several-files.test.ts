@@ -486,6 +486,15 @@ describe("an export of DynamoDB", () => {
       await grouped("texts", [item("11", "new"), { Keys: item("9", "g") }]);
       expect(Object.keys(await contents("texts"))).toEqual(["10", "11"]);
     });
+
+    test("finds such keys behind many keys without a group", async () => {
+      await grouped("behind", [item("9", "g")], "--key-types", "text");
+      await using store = await cluster.connect();
+      const plain = Array.from({ length: 100 }, (_, at) => `plain-${at}`);
+      await Promise.all(plain.map((key) => store.bucket("behind").put(key, 1, "unseen")));
+      await grouped("behind", [item("11", "new")]);
+      expect((await cluster.run(["keys", "behind", "--group", "new"])).stdout).toBe("11\n");
+    });
   });
 
   test("is unwrapped only on request, and the fault names the option", async () => {

@@ -19,13 +19,76 @@ async function run(line: string): Promise<string> {
 
 const KEYS = ["a", "g\ta", "g\tb", "h\ta"];
 const keysOf = async (bucket: string): Promise<string[]> =>
-  (await run(`keys ${bucket}`)).slice(3).split("\n").sort();
+  (await run(`keys ${bucket}`)).slice(3).split("\n");
 
 async function fill(bucket: string): Promise<void> {
   for (const rest of ["a plain", "a ga --group g", "b gb --group g", "a ha --group h"]) {
     expect(await run(`put ${bucket} ${rest} --w 3`)).toMatch(/^0: /);
   }
 }
+
+describe.each(["lww", "linearizable"])("the tenants of a %s bucket", (mode) => {
+  const name = `tenants-${mode}`;
+  const LINES = ["a", "t/", "t/1\ta", "t/1\tb", "t/2\tc", "u\tb"];
+  const output = async (line: string): Promise<string[]> => {
+    const { code, stdout, stderr } = await cluster.run(line.replace("B", name).split(" "));
+    expect(code, stderr).toBe(0);
+    return stdout.split("\n").slice(0, -1);
+  };
+  /** Runs a command, and then each command that it names for its next page. */
+  const pages = async (line: string): Promise<string[][]> => {
+    const { stdout, stderr } = await cluster.run(line.replace("B", name).split(" "));
+    const [, next] = /^ {2}(?:npx )?coterie (.*)$/m.exec(stderr) ?? [];
+    return [stdout.trim().split("\n"), ...(next === undefined ? [] : await pages(next))];
+  };
+  beforeAll(async () => {
+    await output(`bucket create B --mode ${mode} --index byN=n`);
+    for (const [n, line] of [...LINES.entries()].reverse()) {
+      const place = line.replace(/(.*)\t(.*)/, "$2 --group $1");
+      await output(`put B ${place} {"n":${n}} --json-value`);
+    }
+  });
+
+  test("are listed in order, and each page names the command for the next one", async () => {
+    expect(await pages("keys B --limit 3")).toEqual([LINES.slice(0, 3), LINES.slice(3)]);
+    expect(await pages("keys B --from b --to c --reverse --limit 1")).toEqual([
+      ["u\tb"],
+      ["t/1\tb"],
+    ]);
+    expect(await pages("range B --group-prefix t/ --limit 2")).toEqual([
+      ['t/1\ta\t{"n":2}', 't/1\tb\t{"n":3}'],
+      ['t/2\tc\t{"n":4}'],
+    ]);
+    expect(await pages("groups B --prefix t/ --reverse --limit 1")).toEqual([["t/2"], ["t/1"]]);
+    expect(await output("groups B --after t/2 --json")).toEqual(['{"group":"u"}']);
+  });
+
+  test.each([
+    ["count B", "6"],
+    ["count B --group t/1 --from b", "1"],
+    ["count B --prefix b --json", '{"keys":2}'],
+    ["count B --group-prefix t/ --to c --bytes", "2\t16"],
+    ["count B --group u --bytes --json", '{"keys":1,"bytes":8}'],
+    ["query B byN --from 2 --count --timeout-ms 30000", "4"],
+    ["query B byN 9 --count --json", '{"keys":0}'],
+  ])("are counted by %s", async (line, expected) => {
+    expect(await output(line)).toEqual([expected]);
+  });
+
+  test("are exported and cleared one at a time", async () => {
+    const exported = (await output("export B --group-prefix t/")).map((line) => {
+      const { group, key } = JSON.parse(line);
+      return `${group}\t${key}`;
+    });
+    // A snapshot has no order.
+    expect(mode === "lww" ? exported : exported.sort()).toEqual(LINES.slice(2, 5));
+    expect(await run(`bucket clear ${name} --group-prefix t/`)).toMatch(
+      /^2: .*groups that begin with "t\/".* 3 at present: add --yes/s,
+    );
+    expect(await run(`bucket clear ${name} --group-prefix t/ --yes`)).toMatch(/^0: 3 keys /);
+    expect(await keysOf(name)).toEqual(["a", "t/", "u\tb"]);
+  });
+});
 
 test("the commands for one key take its group", async () => {
   await run("bucket create one --mode lww");

@@ -16,6 +16,7 @@ import { CliError } from "../cli-error.ts";
 import { onUserFiles } from "../data-files.ts";
 import { addReadOptions } from "../shared/connection/consistency-options.ts";
 import { groupOption, inGroup } from "../shared/connection/group-option.ts";
+import { groupPrefixOption } from "../shared/connection/range-options.ts";
 import { withExistingBucket } from "../shared/connection/with-store.ts";
 import { moment, momentInWords } from "../shared/input/moment.ts";
 import { notEmpty } from "../shared/input/not-empty.ts";
@@ -44,6 +45,7 @@ function declare(command: Command) {
       "file for the JSON lines, gzipped if its name ends in .gz (default: stdout, which is also `-`)",
     )
     .addOption(groupOption("only the keys of this group"))
+    .addOption(groupPrefixOption())
     .option(
       "--snapshot",
       "all keys of a linearizable bucket as at one moment (the default for such a bucket)",
@@ -111,11 +113,12 @@ JSON that parsing would change, such as 2.50 or 1e400, is written as a string wi
 
 Only you can read a new file. A linearizable bucket is exported as at one moment, so each transaction is whole. That needs
 the permission for backups, and room for the bucket in the temporary directory. Lines from such a snapshot or from a
-backup have an empty context.
+backup have an empty context and no order. Other exports are in the order of "keys".
 
 Examples:
   ${program} export carts carts.ndjson
   ${program} export carts carts.ndjson.gz
+  ${program} export orders acme.ndjson --group-prefix acme/
   ${program} export carts carts.ndjson --backup ./live --at "15m ago"`;
 
 interface Source {
@@ -150,11 +153,12 @@ function fromCluster(
   return withExistingBucket(options, name, (bucket, info) => {
     if (options.snapshot ?? info.mode === "linearizable")
       return fromCut(terminal, info, options, write);
-    const { concurrency, r, group } = options;
+    const { concurrency, r, group, groupPrefix } = options;
+    const asked = { ...callOptionsOf(options), r, concurrency, groupPrefix };
     return write({
       info,
       isLive: true,
-      entries: inGroup(bucket, group).entries({ ...callOptionsOf(options), r, concurrency }),
+      entries: inGroup(bucket, group).entries(asked),
     });
   });
 }
@@ -199,7 +203,7 @@ function fromCut(
     const saved = manifest.buckets.find((bucket) => bucket.name === name)!;
     return write({
       info: infoOf(saved),
-      entries: savedEntries(backup, backup.timeline.newest, saved, options.group),
+      entries: savedEntries(backup, backup.timeline.newest, saved, options),
     });
   };
   return onUserFiles(`cannot write to ${tmpdir()}, which TMPDIR changes`, () =>
@@ -214,7 +218,7 @@ async function fromBackup(
   options: Options,
   write: Write,
 ): Promise<number> {
-  const { at, group, acceptLoss } = options;
+  const { at, acceptLoss } = options;
   const backup = await openBackup(directory, { acceptLoss });
   for (const flaw of backup.flaws) note(terminal, `warning: ${flawInWords(flaw)}`);
   const mark = backup.choose(at, { role: "at", buckets: [name], acceptLoss });
@@ -236,7 +240,7 @@ async function fromBackup(
   for (const gap of gaps) note(terminal, `warning: ${gap}`);
   if (at?.ms !== undefined) note(terminal, `--at is ${momentInWords(at.ms)}`);
   if (!options.json) note(terminal, `exporting ${markInWords(mark)}`);
-  return write({ info: infoOf(bucket), entries: savedEntries(backup, mark, bucket, group) });
+  return write({ info: infoOf(bucket), entries: savedEntries(backup, mark, bucket, options) });
 }
 
 function infoOf(bucket: Parameters<typeof bucketToJson>[0]): Source["info"] {

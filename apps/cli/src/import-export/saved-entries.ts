@@ -16,18 +16,20 @@ import type { ExportedEntry } from "./record.ts";
 /** The cluster may have another bucket of this name by now, in which the saved clocks would mean something else. */
 const NO_CONTEXT = new Uint8Array(0);
 
-/** The keys that had a value at a mark. With `group`, only those of that group. */
+/** The keys that had a value at a mark. With `group` or `groupPrefix`, only those of these groups. */
 export async function* savedEntries(
   backup: Backup,
   mark: Mark,
   { name, mode }: Bucket,
-  group: string | undefined,
+  { group, groupPrefix }: { readonly group?: string; readonly groupPrefix?: string },
 ): AsyncGenerator<ExportedEntry> {
-  const wanted = group === undefined ? undefined : encodeUtf8(group);
+  const text = group ?? groupPrefix;
+  const wanted = text === undefined ? undefined : encodeUtf8(text);
   for await (const batch of backup.keysAt(mark)) {
     for (const { rowKey, parts } of batch) {
       const { bucket, key, keyGroup } = parseRowKey(rowKey);
-      if (bucket !== name || (wanted && !(keyGroup && bytesEqual(keyGroup, wanted)))) continue;
+      const compared = group === undefined ? keyGroup?.subarray(0, wanted?.length) : keyGroup;
+      if (bucket !== name || (wanted && !(compared && bytesEqual(compared, wanted)))) continue;
       const set = versionsOf(parts);
       const siblings = siblingsOf(set, mode, mark.secondMs);
       if (siblings.length === 0) continue;

@@ -84,8 +84,9 @@ async function hasTextKeys(
   type: KeyType,
 ): Promise<boolean> {
   for (const place of [inGroup(bucket, first), bucket]) {
-    for await (const { key, group } of place.keys({ ...read, limit: SAMPLED_KEYS })) {
-      if (place === bucket && group === undefined) continue;
+    // The empty prefix leaves out the keys without a group, which would come first and fill the sample.
+    const groupPrefix = place === bucket ? "" : undefined;
+    for await (const { key } of place.keys({ ...read, groupPrefix, limit: SAMPLED_KEYS })) {
       if (SORTABLE.test(key)) return false;
       if (sortablePart(key, type) !== undefined) return true;
     }

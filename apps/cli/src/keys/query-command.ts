@@ -1,13 +1,14 @@
-import { once } from "node:events";
-import type { Command } from "@commander-js/extra-typings";
-import { addClusterOptions, wholeNumber } from "../shared/connection/cluster-options.ts";
+import { type Command, Option } from "@commander-js/extra-typings";
+import type { RawBucket } from "@coterie/client";
+import { addClusterOptions } from "../shared/connection/cluster-options.ts";
 import { addReadOptions, levelOf } from "../shared/connection/consistency-options.ts";
+import { limitOption } from "../shared/connection/range-options.ts";
 import { withExistingBucket } from "../shared/connection/with-store.ts";
 import { adviceOnTypes, fieldValue } from "../shared/input/field-value.ts";
 import { entryToLines, siblingsError } from "../shared/output/key-value-text.ts";
-import { note, type Terminal } from "../shared/output/terminal.ts";
-
-const LIMIT_MAX = 1_000_000_000;
+import { note, print, printJson, type Terminal } from "../shared/output/terminal.ts";
+import { withProgress } from "../shared/transfer/transfer-bar.ts";
+import { write } from "./listed-page.ts";
 
 export function define(command: Command, terminal: Terminal): void {
   const own = command
@@ -18,25 +19,42 @@ export function define(command: Command, terminal: Terminal): void {
     .option("--to <value>", "the next field is below this value")
     .option("--prefix <text>", "the next field begins with it")
     .option("--reverse", "the highest values first; --from is still the lower bound")
-    .option("--limit <n>", "maximum number of keys (default: all)", wholeNumber(1, LIMIT_MAX));
+    .addOption(limitOption())
+    .addOption(
+      new Option("--count", "print only the number of keys").conflicts(["reverse", "limit"]),
+    );
   addClusterOptions(addReadOptions(own)).action(async (name, index, values, options) => {
     const { prefix, reverse, limit, r, timeoutMs, json } = options;
     const [from, to] = [options.from, options.to].map((word) =>
       word === undefined ? undefined : fieldValue(word),
     );
-    const query = { equals: values.map(fieldValue), from, to, prefix, reverse };
-    const found = await withExistingBucket(options, name, async (bucket) => {
-      const entries = bucket.index(index).entries({ ...query, ...levelOf(options), r, timeoutMs });
+    const equals = values.map(fieldValue);
+    const query = { equals, from, to, prefix, ...levelOf(options), r, timeoutMs };
+    const printCount = async (bucket: RawBucket): Promise<number> => {
+      const keys = await withProgress(terminal, options, (onProgress) =>
+        bucket.index(index).count({ ...query, onProgress }),
+      );
+      // JSON: With --count:
+      if (json) printJson(terminal, { keys });
+      else print(terminal, `${keys}`);
+      return keys;
+    };
+    const printEntries = async (bucket: RawBucket): Promise<number> => {
       let count = 0;
       let error: Error | undefined;
-      for await (const entry of entries) {
+      for await (const entry of bucket.index(index).entries({ ...query, reverse })) {
         if (count++ === limit) break;
-        if (!terminal.stdout.write(entryToLines(entry, json))) await once(terminal.stdout, "drain");
+        await write(terminal, entryToLines(entry, json));
         error ??= siblingsError(terminal, json, entry);
       }
       if (error !== undefined) throw error;
       return count;
-    });
+    };
+    const found = await withExistingBucket(
+      options,
+      name,
+      options.count ? printCount : printEntries,
+    );
     if (json) return;
     const advice = adviceOnTypes([...values, options.from, options.to], "'") ?? "";
     if (found === 0) note(terminal, `No value matches. ${advice}`.trimEnd());
@@ -52,4 +70,4 @@ looks like a number, add double quotes: '"10115"'.
 Examples:
   ${program} query languages byName --prefix Germ
   ${program} query orders byEmail ada@example.org --reverse --limit 20
-  ${program} query orders due held --to 1767225600000 --json`;
+  ${program} query orders due held --to 1767225600000 --count`;

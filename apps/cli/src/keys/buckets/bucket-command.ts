@@ -12,6 +12,7 @@ import {
 } from "../../shared/connection/cluster-options.ts";
 import { groupOption, inGroup } from "../../shared/connection/group-option.ts";
 import { ifAnswered } from "../../shared/connection/passing-errors.ts";
+import { groupPrefixOption } from "../../shared/connection/range-options.ts";
 import { withExistingBucket } from "../../shared/connection/with-store.ts";
 import { answerTo } from "../../shared/input/answer-to.ts";
 import { flagOf } from "../../shared/input/flag-words.ts";
@@ -36,7 +37,7 @@ import {
   type Terminal,
 } from "../../shared/output/terminal.ts";
 import { secondsSince } from "../../shared/transfer/summary.ts";
-import { clusterTransferBar } from "../../shared/transfer/transfer-bar.ts";
+import { clusterTransferBar, withProgress } from "../../shared/transfer/transfer-bar.ts";
 import { addTransferOptions, callOptionsOf } from "../../shared/transfer/transfer-options.ts";
 import { sizeToCells, sizeToJson, sizeToText } from "./bucket-size-text.ts";
 
@@ -278,19 +279,13 @@ function defineClear(command: Command, terminal: Terminal): void {
     .argument("<name>")
     .option("--yes", "confirm the deletion; only a backup can bring the keys back")
     .option("--prefix <text>", "only keys that begin with it", notEmpty)
-    .addOption(groupOption("only the keys of this group"));
-  warnIfRepeated(terminal, clear, ["prefix", "group"]);
+    .addOption(groupOption("only the keys of this group"))
+    .addOption(groupPrefixOption());
+  warnIfRepeated(terminal, clear, ["prefix", "group", "group-prefix"]);
   clear.addHelpText("after", clearHelp(programName(terminal)));
   addTransferOptions(clear).action(async (name, options) => {
-    const { yes, group, prefix, concurrency, json } = options;
-    if (!yes) {
-      const which = prefix === undefined ? "every key" : `every key that begins with "${prefix}"`;
-      const where = group === undefined ? "" : ` in group "${group}"`;
-      throw new CliError(
-        "usage",
-        `this deletes ${which}${where} of bucket "${name}": add --yes to do it`,
-      );
-    }
+    const { yes, group, groupPrefix, prefix, concurrency, json } = options;
+    if (!yes) throw await unconfirmedClear(terminal, name, options);
     const beganMs = performance.now();
     const bar = clusterTransferBar(terminal, undefined, options);
     try {
@@ -298,6 +293,7 @@ function defineClear(command: Command, terminal: Terminal): void {
         inGroup(bucket, group).clear({
           ...callOptionsOf(options),
           ...(prefix !== undefined && { prefix }),
+          ...(groupPrefix !== undefined && { groupPrefix }),
           concurrency,
           onProgress: (done) => bar.update(0, done),
         }),
@@ -312,12 +308,34 @@ function defineClear(command: Command, terminal: Terminal): void {
   });
 }
 
+/** The error that asks for --yes. It says how many keys would go. */
+async function unconfirmedClear(
+  terminal: Terminal,
+  name: string,
+  options: ClusterOptions & Partial<Record<"group" | "groupPrefix" | "prefix", string>>,
+): Promise<CliError> {
+  const { group, groupPrefix, prefix, timeoutMs } = options;
+  const keys = await withExistingBucket(options, name, (bucket) =>
+    withProgress(terminal, options, (onProgress) =>
+      inGroup(bucket, group).count({ groupPrefix, prefix, timeoutMs, onProgress }),
+    ),
+  );
+  const which = [
+    prefix && ` that begins with "${prefix}"`,
+    group && ` in group "${group}"`,
+    groupPrefix && ` in the groups that begin with "${groupPrefix}"`,
+  ].join("");
+  const effect = `this deletes every key${which} of bucket "${name}", ${keys} at present`;
+  return new CliError("usage", `${effect}: add --yes to do it`);
+}
+
 const clearHelp = (program: string): string => `
 Each key is read and deleted by itself. What is written meanwhile may stay. After a failure the same command goes on.
 
 Examples:
   ${program} bucket clear sessions --yes
-  ${program} bucket clear users --prefix test: --yes`;
+  ${program} bucket clear users --prefix test: --yes
+  ${program} bucket clear orders --group-prefix acme/ --yes`;
 
 /** Options that a linearizable bucket does not have. */
 const NOT_LINEARIZABLE = ["r", "w", "rMin", "wMin", "ttl"] as const;

@@ -70,3 +70,17 @@ export function clusterTransferBar(
   };
   return { ...bar, stop };
 }
+
+/** Shows the number of records that work on a cluster reports, until that work ends. */
+export async function withProgress<T>(
+  terminal: Terminal,
+  options: ClusterOptions,
+  work: (onProgress: (records: number) => void) => Promise<T>,
+): Promise<T> {
+  const bar = clusterTransferBar(terminal, undefined, options);
+  try {
+    return await work((records) => bar.update(0, records));
+  } finally {
+    bar.stop();
+  }
+}

@@ -285,6 +285,26 @@ export const SDK_CASES: Readonly<Record<string, Case>> = {
       KEYS.map((key) => prefix + key),
     );
   },
+  "ReadableBucket.count": async (trial) => {
+    await filled(trial);
+    await trial.reads(
+      sdk(trial, (store) => own(store, trial).count()),
+      KEYS.length,
+    );
+  },
+  "ReadableBucket.size": async (trial) => {
+    const size = await (await filled(trial)).size();
+    await trial.reads(
+      sdk(trial, (store) => own(store, trial).size()),
+      { ...size, keys: KEYS.length },
+    );
+  },
+  "ReadableBucket.groups": async (trial) => {
+    await filled(trial, "group");
+    const list = async (store: Store) =>
+      (await collect(own(store, trial).groups())).map(({ group }) => group);
+    await trial.reads(sdk(trial, list), ["group"]);
+  },
   "ReadableBucket.getMany": onFilled(async (bucket) =>
     [...(await bucket.getMany(KEYS))].map(([key, read]) => [key, valueIn(read)]),
   ),
@@ -351,6 +371,11 @@ export const SDK_CASES: Readonly<Record<string, Case>> = {
   },
   "BucketIndex.range": onIndex(async (index) => (await index.range({ from: 0 })).entries),
   "BucketIndex.entries": onIndex((index) => collect(index.entries({ from: 0 }))),
+  "BucketIndex.count": async (trial) => {
+    await indexed(trial);
+    const count = (store: Store) => store.rawBucket(trial.name).index("byRank").count({ from: 0 });
+    await trial.reads(sdk(trial, count), KEYS.length);
+  },
   "BucketIndex.ready": onIndex((index) => index.ready().then(() => collect(index.entries()))),
 
   "SiblingBucket.put": onKey(

@@ -2,6 +2,7 @@ import type { Command } from "@commander-js/extra-typings";
 import { addReadOptions } from "../shared/connection/consistency-options.ts";
 import { addPagedClusterOptions, limitOption } from "../shared/connection/range-options.ts";
 import { withExistingBucket } from "../shared/connection/with-store.ts";
+import { jsonLine } from "../shared/output/json-line.ts";
 import { keyToJson } from "../shared/output/key-value-text.ts";
 import type { Terminal } from "../shared/output/terminal.ts";
 import { callOptionsOf } from "../shared/transfer/transfer-options.ts";
@@ -23,7 +24,7 @@ export function define(command: Command, terminal: Terminal): void {
         (limit) => bucket.groups({ ...callOptionsOf(options), ...range, r, limit }),
         ({ groupBytes }) =>
           json
-            ? write(terminal, `${JSON.stringify({ group: keyToJson(groupBytes) })}\n`)
+            ? write(terminal, `${jsonLine({ group: keyToJson(groupBytes) })}\n`)
             : printNames(terminal, [groupBytes]),
       ),
     );

@@ -4,6 +4,7 @@ import { addReadOptions } from "../shared/connection/consistency-options.ts";
 import { groupOption, inGroup } from "../shared/connection/group-option.ts";
 import { addRangeOptions, rangeOf } from "../shared/connection/range-options.ts";
 import { withExistingBucket } from "../shared/connection/with-store.ts";
+import { jsonLine } from "../shared/output/json-line.ts";
 import { keyToJson } from "../shared/output/key-value-text.ts";
 import type { Terminal } from "../shared/output/terminal.ts";
 import { addTransferOptions, callOptionsOf } from "../shared/transfer/transfer-options.ts";
@@ -46,5 +47,5 @@ function show(terminal: Terminal, key: LiveKey, asJson: boolean | undefined): Pr
   const { groupBytes, keyBytes } = key;
   if (!asJson) return printNames(terminal, groupBytes ? [groupBytes, keyBytes] : [keyBytes]);
   const group = groupBytes && keyToJson(groupBytes);
-  return write(terminal, `${JSON.stringify({ group, key: keyToJson(keyBytes) })}\n`);
+  return write(terminal, `${jsonLine({ group, key: keyToJson(keyBytes) })}\n`);
 }

@@ -79,11 +79,11 @@ test("a visitor browses every kind of data, and sees a restart also after a relo
       return page.locator("output").textContent();
     };
     expect(await counted()).toBe("75 keys");
-    await page.getByLabel("Group").fill("k");
+    await page.getByLabel("Group", { exact: true }).fill("k");
     await press("List groups");
     expect(await allPages(2)).toEqual(KEYS);
     expect(await counted()).toBe("25 keys");
-    await page.getByLabel("Group").fill("big");
+    await page.getByLabel("Group", { exact: true }).fill("big");
     await press("Open");
     expect(await allPages(2)).toEqual(KEYS);
     await page.getByLabel("Key", { exact: true }).fill("k3");

@@ -25,7 +25,7 @@ import { bucketToJson } from "../shared/output/bucket-text.ts";
 import { note, type Terminal } from "../shared/output/terminal.ts";
 import { writeUserFile } from "../shared/output/user-file.ts";
 import { printExported, secondsSince } from "../shared/transfer/summary.ts";
-import { clusterTransferBar, transferBar } from "../shared/transfer/transfer-bar.ts";
+import { clusterTransferBar, transferBar, withProgress } from "../shared/transfer/transfer-bar.ts";
 import { addTransferOptions, callOptionsOf } from "../shared/transfer/transfer-options.ts";
 import { type ExportedEntry, exportLine } from "./record.ts";
 import { savedEntries, withScratchDirectory } from "./saved-entries.ts";
@@ -253,15 +253,13 @@ async function writeEntries(
   output: NodeJS.WritableStream,
   options: Options,
 ): Promise<number> {
-  const bar = (isLive ? clusterTransferBar : transferBar)(terminal, undefined, options);
-  let records = 0;
-  try {
+  const writeAll = async (onProgress: (records: number) => void): Promise<number> => {
+    let records = 0;
     for await (const entry of entries) {
       if (!output.write(`${exportLine(info, entry, options.group)}\n`)) await once(output, "drain");
-      bar.update(0, ++records);
+      onProgress(++records);
     }
     return records;
-  } finally {
-    bar.stop();
-  }
+  };
+  return withProgress(terminal, options, writeAll, isLive ? clusterTransferBar : transferBar);
 }

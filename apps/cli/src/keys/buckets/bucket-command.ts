@@ -37,7 +37,7 @@ import {
   type Terminal,
 } from "../../shared/output/terminal.ts";
 import { secondsSince } from "../../shared/transfer/summary.ts";
-import { clusterTransferBar, withProgress } from "../../shared/transfer/transfer-bar.ts";
+import { withProgress } from "../../shared/transfer/transfer-bar.ts";
 import { addTransferOptions, callOptionsOf } from "../../shared/transfer/transfer-options.ts";
 import { sizeToCells, sizeToJson, sizeToText } from "./bucket-size-text.ts";
 
@@ -287,24 +287,20 @@ function defineClear(command: Command, terminal: Terminal): void {
     const { yes, group, groupPrefix, prefix, concurrency, json } = options;
     if (!yes) throw await unconfirmedClear(terminal, name, options);
     const beganMs = performance.now();
-    const bar = clusterTransferBar(terminal, undefined, options);
-    try {
-      const deleted = await withExistingBucket(options, name, (bucket) =>
+    const deleted = await withExistingBucket(options, name, (bucket) =>
+      withProgress(terminal, options, (onProgress) =>
         inGroup(bucket, group).clear({
           ...callOptionsOf(options),
           ...(prefix !== undefined && { prefix }),
           ...(groupPrefix !== undefined && { groupPrefix }),
           concurrency,
-          onProgress: (done) => bar.update(0, done),
+          onProgress,
         }),
-      );
-      bar.stop();
-      const seconds = secondsSince(beganMs);
-      const text = `${deleted} ${deleted === 1 ? "key" : "keys"} deleted in ${seconds} s`;
-      print(terminal, json ? JSON.stringify({ deleted, seconds }) : text);
-    } finally {
-      bar.stop();
-    }
+      ),
+    );
+    const seconds = secondsSince(beganMs);
+    const text = `${deleted} ${deleted === 1 ? "key" : "keys"} deleted in ${seconds} s`;
+    print(terminal, json ? JSON.stringify({ deleted, seconds }) : text);
   });
 }
 

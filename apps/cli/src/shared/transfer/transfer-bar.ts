@@ -2,6 +2,7 @@ import type { ClusterOptions } from "../connection/cluster-options.ts";
 import { colors, note, type Terminal } from "../output/terminal.ts";
 import { LINE_EVERY_MS, progressLines, terminalBar } from "../output/terminal-bar.ts";
 import { visible } from "../output/visible.ts";
+import { cleanUpAtSignals } from "../process/clean-up-at-signals.ts";
 import { watchCapacity } from "./capacity-watch.ts";
 
 export interface TransferBar {
@@ -71,16 +72,20 @@ export function clusterTransferBar(
   return { ...bar, stop };
 }
 
-/** Shows the number of records that work on a cluster reports, until that work ends. */
+/** Shows the number of records that some work reports, until it ends. By default, it is work on a cluster. */
 export async function withProgress<T>(
   terminal: Terminal,
   options: ClusterOptions,
   work: (onProgress: (records: number) => void) => Promise<T>,
+  barOf: typeof clusterTransferBar = clusterTransferBar,
 ): Promise<T> {
-  const bar = clusterTransferBar(terminal, undefined, options);
+  const bar = barOf(terminal, undefined, options);
+  // A bar switches off the wrapping of lines, and the terminal would keep that after Ctrl-C.
+  const release = cleanUpAtSignals(bar.stop);
   try {
     return await work((records) => bar.update(0, records));
   } finally {
+    release();
     bar.stop();
   }
 }

@@ -73,6 +73,17 @@ test("the program of the page on indexes prints what its comments say", async ()
   expect(await runBlock(program)).toBe(promised.join(""));
 });
 
+test("the program of the page on groups prints what its comments say", async () => {
+  // The page on indexes has a bucket of this name, with another mode.
+  const page = readFileSync(join(root, "docs/groups-and-ranges.md"), "utf8").replaceAll(
+    '"orders"',
+    '"grouped-orders"',
+  );
+  const program = [...page.matchAll(/^```ts\n([\s\S]*?)^```/gm)].map(([, block]) => block).join("");
+  const promised = [...program.matchAll(/console\.log.*\/\/ (.*\n)/g)].map(([, line]) => line);
+  expect(await runBlock(program)).toBe(promised.join(""));
+});
+
 test("the shopping cart keeps what devices add at once, and what one takes out stays out", async () => {
   const told = await example("shopping-cart.ts");
   expect(told).toContain("the cart has milk, tea\n");

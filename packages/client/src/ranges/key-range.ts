@@ -6,7 +6,7 @@ import type { Key } from "../values/key.ts";
 import type { ListOptions } from "../values/shown.ts";
 import type { ManyOptions } from "./many.ts";
 
-/** Selects keys of a bucket or a group. In a whole bucket, `prefix`, `from` and `to` apply to the keys of each group. */
+/** Selects keys of a bucket or a group. `prefix`, `from` and `to` apply to the keys within each group. */
 export interface KeyRange extends KeyBounds {
   /** Only keys that begin with this prefix. */
   readonly prefix?: Key | undefined;

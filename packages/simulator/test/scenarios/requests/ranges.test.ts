@@ -225,7 +225,7 @@ it("the SDK pages, lists and clears a range", async () => {
       () => room.clear({ to: "" }),
       () => room.clear({ end: "b" } as never),
       () => room.clear({ limit: 1 } as never),
-      () => messages.clear({ to: "b" } as never),
+      () => room.clear({ groupPrefix: "r" }),
     ]) {
       expect(await orError<unknown>(refused())).toMatchObject({ code: "INVALID" });
     }

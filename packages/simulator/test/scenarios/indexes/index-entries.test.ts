@@ -128,8 +128,9 @@ it("after a crash, a node with indexes counts its rows, so that a new bucket nee
   const indexes = [{ name: "i", fields: ["age"] }];
   const defined = clients().define(create(BucketSchema, { name: "new", n: 1, indexes }));
   const machine = scenario.machine("n1");
-  while ((await machine.stats()).indexes!.length < 2) await scenario.run(1);
-  expect((await machine.stats()).indexes).toMatchObject([{ builtShare: 1 }, { builtShare: 1 }]);
+  const ofFields = async () => (await machine.stats()).indexes!.filter(({ fields }) => fields[0]);
+  while ((await ofFields()).length < 2) await scenario.run(1);
+  expect(await ofFields()).toMatchObject([{ builtShare: 1 }, { builtShare: 1 }]);
   await until(defined);
 });
 
@@ -151,8 +152,9 @@ it("the entries of the last index are deleted, although the node crashes after t
   const drop = create(AlterBucketRequestSchema, { name: bucket, dropIndexes: ["i"] });
   await until(machine.storageNode!.operators.buckets.alter(drop));
   scenario.crash("n1");
-  expect(entries().length).toBeGreaterThan(0);
+  // The order of the keys has one entry for each key.
+  expect(entries().length).toBeGreaterThan(200);
   await scenario.start("n1");
   await scenario.run(5_000);
-  expect(entries()).toEqual([]);
+  expect(entries()).toHaveLength(200);
 });

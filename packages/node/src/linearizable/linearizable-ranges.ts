@@ -351,19 +351,12 @@ export function chosenAmong(
 ): ListedKey | "old" | "open" {
   const ballots = new Map<NodeId, Ballot | undefined>();
   for (const [node, listed] of held) ballots.set(node, listed?.ballot);
-  const verdict = readVerdict(placement, n, ballots);
+  const dormant = { has: (node: NodeId) => held.get(node)?.hasPromised === false };
+  const verdict = readVerdict(placement, n, ballots, dormant);
   if (verdict === undefined) return "open";
-  const { isReadable, ballot } = verdict;
+  const { isReadable: isChosen, ballot, needsAll: isOld } = verdict;
   const hasIt = (listed: ListedKey | undefined): listed is ListedKey =>
     listed !== undefined && compareBallots(listed.ballot, ballot!) === 0;
-  const isOld = LINEARIZABLE_RULES.epochOf(ballot!) < placement.epoch;
-  const isChosen = isOld
-    ? LINEARIZABLE_RULES.isUnanimous(
-        nodesOf(placement.writeGroups),
-        { has: (node) => hasIt(held.get(node)) },
-        (node) => held.get(node)!.hasPromised,
-      )
-    : isReadable;
   if (!isChosen) return isOld ? "old" : "open";
   const copies = [...held.values()].filter(hasIt);
   return copies.find(({ state }) => state.length > 0) ?? copies[0]!;

@@ -86,7 +86,7 @@ export function listedOf(
   const summary = summaryOf(state);
   const isDeleted = summary?.isDeleted === true;
   const isGone = isDeleted && !summary.isUnfinished;
-  const hasPromised = LINEARIZABLE_RULES.epochOf(promised) >= epoch;
+  const hasPromised = !LINEARIZABLE_RULES.isDormant(promised, epoch);
   const flags = (hasPromised ? PROMISED : 0) | (isGone ? GONE : 0);
   return {
     mark: writeBallot(new ByteWriter(), ballot).uint8(flags).finish(),

@@ -458,7 +458,7 @@ const of = (name: string, methods: string) => methods.split(" ").map((each) => `
 export const OTHER_CALLS: readonly string[] = [
   ...of(
     "ReadableBucket",
-    "get getMany range watch watchRange entries keys feed feedCursor consume index",
+    "get getMany range watch watchRange entries keys groups count size feed feedCursor consume index",
   ),
   ...of(
     "Store",

@@ -19,6 +19,7 @@ import {
 import { type Coverage, coverageOf, type Need } from "./index-coverage.ts";
 import type { IndexRead } from "./index-read.ts";
 import { scanUnordered } from "./scan-unordered.ts";
+import { unindexedKey } from "./unindexed-key.ts";
 
 export type IndexStepParts = CoreWith<"cluster" | "peers" | "ringGossip" | "replicas">;
 
@@ -299,6 +300,7 @@ export class IndexStep {
     for (const [node, reply] of this.#replies) {
       if (typeof reply === "string") continue;
       if (reply.tooManyAlike) return this.#cannotSort();
+      if (reply.unindexedRow) return unindexedKey(this.#read.name, reply.unindexedRow);
       if (reply.lacks.size < this.#coverage.partitionsOf.get(node)!.length) heard.push(node);
       answers.push({ entries: entriesIn(reply, node), bound: reply.bound });
       if (reply.unordered !== undefined) answers.push(reply.unordered);

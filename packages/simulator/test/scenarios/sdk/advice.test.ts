@@ -464,6 +464,21 @@ const BY_CODE: Record<Exclude<ErrorCode, "FORBIDDEN">, () => Promise<void>> = {
     await done(next.release());
     await done(bank().put("k", 2, { fence: (await done(store.lock("job"))).token }));
   },
+  async OUT_OF_RANGE() {
+    await done(bank().put("k", 2));
+    const { value } = await advised(
+      bank().increment("k", -3, { min: 0 }),
+      "OUT_OF_RANGE",
+      "below 0",
+    );
+    await done(bank().increment("k", -value!, { min: 0 }));
+  },
+  async NOT_A_NUMBER() {
+    await done(bank().put("k", 0.5));
+    await advised(bank().increment("k"), "NOT_A_NUMBER", "Delete the key");
+    await done(bank().delete("k"));
+    await done(bank().increment("k"));
+  },
   async LOCKED() {
     await done(other.lease("job").take({ ttlMs: 5_000 }));
     await advised(store.lock("job", { waitMs: 0 }), "LOCKED", "job");

@@ -3,6 +3,7 @@ export { FailedAttempts } from "./attempts/failed-attempts.ts";
 export type { Tracer, TracerSpan } from "./attempts/spans.ts";
 export type { Bookmark } from "./bookmarks/bookmark.ts";
 export type { TypeOptions } from "./bucket-opener.ts";
+export type { Incremented } from "./buckets/increments.ts";
 export type {
   LinearizableBucket,
   LinearizableOptions,
@@ -72,7 +73,6 @@ export type { Election, ElectionOptions, Leadership } from "./locks/election.ts"
 export type { Lease, LeaseTerm } from "./locks/lease.ts";
 export type { Lock, LockHolder, LockOptions } from "./locks/lock.ts";
 export { mapConcurrently } from "./map-concurrently.ts";
-export type { Incremented } from "./messages/increments.ts";
 export type { VersionedWrite } from "./messages/linearizable-kv-client.ts";
 export type {
   AlterBucketOptions,

@@ -1,7 +1,6 @@
 import type { KeyCallRecord, Sender } from "../attempts/call.ts";
 import { type Operation, withoutOperationId } from "../attempts/operation.ts";
 import { CoterieError, rejecting } from "../coterie-error.ts";
-import { type Incremented, increment } from "../messages/increments.ts";
 import {
   type LinearizableKvClient,
   outrun,
@@ -38,6 +37,7 @@ import type { ValueCodec } from "../values/value-codec.ts";
 import type { KeyQueues } from "../writes/key-queues.ts";
 import { expiryAfter, type UpdateOptions } from "../writes/updates.ts";
 import type { Next } from "../writes/write-steps.ts";
+import { type Incremented, increment } from "./increments.ts";
 import { ReadableBucket, type Scope } from "./readable-bucket.ts";
 import { refuseTouch } from "./refuse-touch.ts";
 

@@ -1,7 +1,6 @@
 import { BucketMode } from "@coterie/wire";
 import { CoterieError } from "../coterie-error.ts";
 import { modeName } from "../definitions/bucket-guard.ts";
-import { type Incremented, increment } from "../messages/increments.ts";
 import { contextOf } from "../messages/key-messages.ts";
 import type { LinearizableKvClient } from "../messages/linearizable-kv-client.ts";
 import { Write } from "../messages/write.ts";
@@ -25,6 +24,7 @@ import type { RawRead, RawValue } from "../values/raw-value.ts";
 import { snapshot } from "../values/snapshot.ts";
 import type { WriteOrder } from "../writes/write-order.ts";
 import { type Step, typedDeletes, type ValueWrites } from "../writes/write-steps.ts";
+import { type Incremented, increment } from "./increments.ts";
 import { ReadableBucket, type Scope } from "./readable-bucket.ts";
 
 /** One live key of a bucket, with values as bytes. */

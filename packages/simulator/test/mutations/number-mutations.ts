@@ -19,7 +19,7 @@ export const NUMBER_MUTATIONS: readonly Mutation[] = [
     { file: "linearizable/numbers.test.ts", title: "a repeat in another process" },
     "numbers: a process that does not know an operation repeats it with a floor of its own",
     edit(
-      "client/messages/increments.js",
+      "client/buckets/increments.js",
       "if (isFloorGiven)",
       "if (isLookUp) conditions = undefined; if (isFloorGiven)",
     ),

@@ -65,6 +65,8 @@ export interface StorePorts {
   readonly dialer: ClientDialer;
   readonly clock?: Clock;
   readonly timers?: Timers;
+  /** The time by which locks and elections end, if a test moves it. Default: `clock` and `timers`. */
+  readonly lockTime?: Pick<Clock, "monotonicMs"> & Timers;
   readonly random?: Random;
   /**
    * For this store alone: `new AsyncLocalStorage()` of `node:async_hooks`. With it, an update that was called in the

@@ -129,6 +129,7 @@ export class Store implements AsyncDisposable {
       dialer,
       clock = systemClock,
       timers = systemTimers,
+      lockTime,
       random = systemRandom,
       asyncStorage,
       keystream,
@@ -179,16 +180,18 @@ export class Store implements AsyncDisposable {
     });
     this.#sender = sender;
     const urgentKvClient = new LinearizableKvClient(sender, view, true);
-    const versions = new VersionWatch(this.#sender, urgentKvClient);
+    const versions = new VersionWatch(this.#sender, urgentKvClient, lockTime ?? timers);
     // No promise may depend on the wall clock of this machine.
     const clusterClock: Clock = {
       nowMs: () => this.#view.nodesClock.likeliestMs,
-      monotonicMs: () => clock.monotonicMs(),
+      monotonicMs: () => (lockTime ?? clock).monotonicMs(),
     };
     this.#ports = {
       ...ports,
       clock: clusterClock,
+      timers: lockTime ?? timers,
       timeoutMs,
+      timeLeft: (limits) => sender.timeLeft(limits),
       whenClosed: this.#whenClosed,
       versions,
     };

@@ -34,6 +34,11 @@ export interface NodePorts {
   readonly log?: LogLevelPort;
   /** Records traces. */
   readonly spans?: Spans;
+  /**
+   * Only for a cluster inside a test, where all nodes read the same `clock` and the test sets it ahead. The node then
+   * trusts that clock, and does not take a jump for a fault.
+   */
+  readonly sharedClock?: { onJump(listener: () => void): void };
 }
 
 /** The log of the process. */

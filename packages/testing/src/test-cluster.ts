@@ -1,4 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { openStore, type Store, type StoreOptions } from "@coterie/client/core";
 import { type NodeId, systemClock, systemTimers } from "@coterie/core";
 import type { Beginning } from "@coterie/node";
@@ -6,6 +7,7 @@ import type { Dialer } from "@coterie/peer-session";
 import { MemoryNetwork } from "@coterie/peer-session/testing";
 import type { ConnectRequest, ConnectResponse } from "@coterie/wire";
 import { TestNode } from "./test-node.ts";
+import { TestTime } from "./test-time.ts";
 
 /** Options of `testCluster`. */
 export interface TestClusterOptions {
@@ -22,10 +24,13 @@ export interface TestClusterOptions {
   readonly store?: StoreOptions;
 }
 
+/** The longest time to live. Versions count microseconds, so the clock must stay far below the year 2255. */
+const ADVANCE_MS_MAX = 3_155_760_000_000;
+
 type ClientDialer = Dialer<ConnectRequest, ConnectResponse>;
 
 /**
- * Starts a cluster in this process, in real time: real nodes with disks and a network in memory. Resolves when every
+ * Starts a cluster in this process: real nodes with disks and a network in memory. Resolves when every
  * node serves.
  */
 export async function testCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
@@ -42,6 +47,7 @@ export async function testCluster(options: TestClusterOptions = {}): Promise<Tes
 /** A cluster under test. It has a store to use it with, and methods that inject faults. `await using` closes it. */
 export class TestCluster implements AsyncDisposable {
   readonly #network = new MemoryNetwork({ time: { ...systemClock, ...systemTimers } });
+  readonly #time = new TestTime();
   readonly #nodes = new Map<NodeId, TestNode>();
   readonly #stores: Store[] = [];
   readonly #storeOptions: StoreOptions;
@@ -53,7 +59,11 @@ export class TestCluster implements AsyncDisposable {
     const ids = Array.from({ length: nodes }, (_, i) => String.fromCharCode(97 + i));
     const owners = ids.map((id) => ({ id, weight: 1, zone: id }));
     // The same default as `coterie dev --nodes 1`.
-    const options = { valueBytesMax, replicasDefault: nodes === 1 ? 1 : undefined };
+    const options = {
+      time: this.#time,
+      valueBytesMax,
+      replicasDefault: nodes === 1 ? 1 : undefined,
+    };
     for (const id of ids) {
       const beginning: Beginning =
         id === ids[0]
@@ -114,6 +124,31 @@ export class TestCluster implements AsyncDisposable {
     await node.start();
   }
 
+  /** The time of the cluster, in milliseconds since the Unix epoch. After `advance`, use it in place of `Date.now`. */
+  nowMs(): number {
+    return this.#time.clock.nowMs();
+  }
+
+  /**
+   * Skips this time at all nodes, and at the stores that this cluster has opened. Values expire, the windows of
+   * counters turn, and locks end. The holder of a lock is like a process that stood still for so long: it loses the
+   * lock if its `ttlMs` is over. The time does not count towards the `timeoutMs` of a call.
+   *
+   * @example
+   * await sessions.put("ada", "signed in", { ttlMs: 3_600_000 });
+   * await cluster.advance(3_600_000);
+   * await sessions.get("ada"); // absent
+   */
+  async advance(ms: number): Promise<void> {
+    const leftMs = systemClock.nowMs() + ADVANCE_MS_MAX - this.nowMs();
+    if (!Number.isInteger(ms) || ms < 0 || ms > leftMs) {
+      const allowed = "a whole number of milliseconds from 0 on, and at most 100 years in all";
+      throw new RangeError(`advance takes ${allowed}, and got ${ms}`);
+    }
+    this.#time.advance(ms);
+    await nextTurn();
+  }
+
   /** Closes clients and nodes, and leaves nothing behind in this process. Can be called more than once. */
   async close(): Promise<void> {
     for (const store of this.#stores.splice(0)) store.close();
@@ -129,7 +164,12 @@ export class TestCluster implements AsyncDisposable {
     const dialer: ClientDialer = this.#network.dialer(name);
     const store = await openStore(
       reachable,
-      { dialer: only(reachable, dialer), asyncStorage: new AsyncLocalStorage() },
+      {
+        dialer: only(reachable, dialer),
+        clock: this.#time.clock,
+        lockTime: this.#time.ofLocks,
+        asyncStorage: new AsyncLocalStorage(),
+      },
       { ...this.#storeOptions, name },
     );
     this.#stores.push(store);

@@ -1,4 +1,4 @@
-import { type NodeId, systemClock, systemRandom, systemTimers } from "@coterie/core";
+import { type NodeId, systemRandom, systemTimers } from "@coterie/core";
 import { type Beginning, StorageNode } from "@coterie/node";
 import type { Dialer } from "@coterie/peer-session";
 import type { MemoryNetwork } from "@coterie/peer-session/testing";
@@ -6,10 +6,12 @@ import { MemoryStore, ShardEngine } from "@coterie/shard-engine";
 import { LocalMailbox } from "@coterie/shard-engine/local";
 import type { ExchangeRequest, ExchangeResponse } from "@coterie/wire";
 import { MortalPorts } from "./mortal-ports.ts";
+import type { TestTime } from "./test-time.ts";
 
 const LIMITS = { requestTimeoutMs: 5_000, requestTimeoutMsMax: 60_000 };
 
 interface NodeOptions {
+  readonly time: TestTime;
   readonly valueBytesMax?: number | undefined;
   readonly replicasDefault?: number | undefined;
 }
@@ -19,6 +21,7 @@ export class TestNode {
   readonly id: NodeId;
   readonly #network: MemoryNetwork;
   readonly #beginning: Beginning;
+  readonly #time: TestTime;
   readonly #valueBytesMax: number;
   readonly #replicasDefault: number;
   readonly #disk = new MemoryStore();
@@ -29,10 +32,11 @@ export class TestNode {
     id: NodeId,
     network: MemoryNetwork,
     beginning: Beginning,
-    { valueBytesMax = 1 << 20, replicasDefault = 3 }: NodeOptions,
+    { time, valueBytesMax = 1 << 20, replicasDefault = 3 }: NodeOptions,
   ) {
     this.#replicasDefault = replicasDefault;
     this.#valueBytesMax = valueBytesMax;
+    this.#time = time;
     this.id = id;
     this.#network = network;
     this.#beginning = beginning;
@@ -49,12 +53,13 @@ export class TestNode {
 
   /** Starts a process on the disk as it is. Resolves when it serves. */
   async start(): Promise<void> {
-    const ports = new MortalPorts(systemClock, systemTimers);
+    const { clock } = this.#time;
+    const ports = new MortalPorts(clock, systemTimers);
     const random = systemRandom;
     const engine = ShardEngine.open(this.#disk.reopen(), {
       shard: 0,
       shards: 1,
-      clock: systemClock,
+      clock,
       random,
       valueBytesMax: this.#valueBytesMax,
     });
@@ -75,6 +80,9 @@ export class TestNode {
         dialer: ports.dialer(dialer),
         shards: [new LocalMailbox(engine, { timers: ports, scrubRows: 256 })],
         onEvent: () => {},
+        sharedClock: {
+          onJump: (listener) => void listeners.push({ close: this.#time.onJump(listener) }),
+        },
       },
     );
     this.#node = node;

@@ -200,14 +200,14 @@ export class RequestSender {
   }
 
   /** Resolves after this time, or when the signal aborts or the store closes. */
-  pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
+  pause(ms: number, signal: AbortSignal | undefined, timers: Timers = this.timers): Promise<void> {
     return new Promise((resolve) => {
       const end = (): void => {
         timer.cancel();
         for (const stop of stops) stop?.();
         resolve();
       };
-      const timer = this.timers.after(ms, end);
+      const timer = timers.after(ms, end);
       const stops = [onAbort(this.closed, end), signal && onAbort(signal, end)];
       if (this.#isClosed || signal?.aborted) end();
     });

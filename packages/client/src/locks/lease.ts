@@ -90,12 +90,7 @@ export class Lease {
     checkCallOptions({ signal, timeoutMs });
     if (!Number.isSafeInteger(token) || token < 1)
       throw new CoterieError("INVALID", `${token} is no token: pass the number that take returned`);
-    const { clock } = this.#ports;
-    const endMs = clock.monotonicMs() + timeoutMs;
-    const left = (): CallLimits => ({
-      signal,
-      timeoutMs: Math.max(1, endMs - clock.monotonicMs()),
-    });
+    const left = this.#ports.timeLeft({ signal, timeoutMs });
     for (;;) {
       const { record, version } = await readLock(this.#bucket, this.#name, left());
       if (record === undefined || fencingTokenOf(record, version) !== token) return undefined;

@@ -85,6 +85,8 @@ export interface LockPorts {
   readonly versions: VersionWatch;
   /** The default time limit of a call. */
   readonly timeoutMs: number;
+  /** Begins the time of a call. The function returns what is left of it. */
+  readonly timeLeft: (limits: CallLimits) => () => CallLimits;
   /** Called when the store closes, so that nothing waits then. */
   readonly whenClosed: Set<() => void>;
 }

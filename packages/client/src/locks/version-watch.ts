@@ -1,3 +1,4 @@
+import type { Timers } from "@coterie/core";
 import type { RequestSender } from "../attempts/request-sender.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { LinearizableKvClient } from "../messages/linearizable-kv-client.ts";
@@ -16,10 +17,12 @@ export interface KeyAtVersion {
 export class VersionWatch {
   readonly #sender: RequestSender;
   readonly #client: LinearizableKvClient;
+  readonly #timers: Timers;
 
-  constructor(sender: RequestSender, client: LinearizableKvClient) {
+  constructor(sender: RequestSender, client: LinearizableKvClient, timers: Timers) {
     this.#sender = sender;
     this.#client = client;
+    this.#timers = timers;
   }
 
   /** Waits until one of the keys has another version, or for `ms`. Returns false if the caller must poll. */
@@ -41,7 +44,7 @@ export class VersionWatch {
     try {
       return await Promise.race([
         ...changes,
-        sender.pause(Math.min(ms, WAIT_MS_MAX), ended.signal).then(() => true),
+        this.pause(Math.min(ms, WAIT_MS_MAX), ended.signal).then(() => true),
       ]);
     } catch (error) {
       if (error instanceof CoterieError) return false;
@@ -54,6 +57,6 @@ export class VersionWatch {
 
   /** The pause of a caller that polls. */
   pause(ms: number, signal: AbortSignal | undefined): Promise<void> {
-    return this.#sender.pause(Math.max(0, ms), signal);
+    return this.#sender.pause(Math.max(0, ms), signal, this.#timers);
   }
 }

@@ -32,12 +32,15 @@ interface Sighting {
  * Nothing is stored, no wall clock is read, and the client's write still names the version that it replaces.
  */
 export class LeaseAges {
-  readonly #clock: Pick<Clock, "monotonicMs">;
+  readonly #clock: Clock;
+  readonly #isClockShared: boolean;
   /** By a hash of the key: keys that share one only restart each other's age. The least recently seen comes first. */
   readonly #sightings = new Map<number, Sighting>();
 
-  constructor(clock: Pick<Clock, "monotonicMs">) {
+  /** If all nodes share one clock, as in a test cluster, the date of a write tells its exact age. */
+  constructor(clock: Clock, isClockShared = false) {
     this.#clock = clock;
+    this.#isClockShared = isClockShared;
   }
 
   /** To be called when this node has accepted a state of any linearizable key. */
@@ -62,6 +65,7 @@ export class LeaseAges {
     const before = sightings.get(name);
     sightings.delete(name);
     if (state?.content === undefined) return undefined;
+    if (this.#isClockShared) return Math.max(0, this.#clock.nowMs() - state.content.writtenAtMs);
     const { version } = state;
     const operationId = state.changes.at(-1)?.operationId;
     const monotonicMs = this.#clock.monotonicMs();

@@ -42,7 +42,7 @@ const PROPOSER_BYTES = 8;
 export function linearizableFeature(core: Core): LinearizableFeature {
   const { clock, timers, random, store, clockCheck, startId } = core;
   const linearizableBuckets = new LinearizableBuckets(core);
-  const leaseAges = new LeaseAges(clock);
+  const leaseAges = new LeaseAges(clock, core.ports.sharedClock !== undefined);
   const linearizableKeyService = new LinearizableKeyService(store, linearizableBuckets, leaseAges);
   const settledDeletes = new SettledDeletes(core);
   const base = { ...core, linearizableBuckets, linearizableKeyService, leaseAges, settledDeletes };

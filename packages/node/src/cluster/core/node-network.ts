@@ -40,7 +40,7 @@ const NO_OWNERS = [] as const;
 /** Each part comes after those that it uses. */
 export function buildNodeNetwork(
   { address, featureLevel = FEATURE_LEVEL, tls = "off" }: StorageNodeConfig,
-  { clock, timers, random, dialer, onEvent }: NodePorts,
+  { clock, timers, random, dialer, onEvent, sharedClock }: NodePorts,
   local: LocalState,
 ): NodeNetwork {
   const { facts, firstStart, acceptor, startId, lives, remembered } = local;
@@ -51,6 +51,7 @@ export function buildNodeNetwork(
   const clockCheck = new ClockCheck({
     self,
     clock,
+    isShared: sharedClock !== undefined,
     owners: () => installedRing.ring?.record.owners ?? NO_OWNERS,
     onChange: (reason) => onEvent({ type: "clock", reason }),
   });

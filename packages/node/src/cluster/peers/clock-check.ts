@@ -37,6 +37,8 @@ interface Ranking {
 export interface ClockCheckParts {
   readonly self: NodeId;
   readonly clock: Clock;
+  /** Whether all nodes read this same clock. */
+  readonly isShared?: boolean;
   /** The owners of the ring in force. The list must be the same object until the ring changes. */
   readonly owners: () => Owners;
   /** Gets a reason when this node's clock is found wrong, and undefined when it is right again. */
@@ -66,14 +68,18 @@ export class ClockCheck {
 
   constructor(parts: ClockCheckParts) {
     this.#parts = parts;
-    this.#clock = parts.clock;
+    const nowMs = (): number => parts.clock.nowMs();
+    // Readings of a shared clock are relative to that clock itself, so they follow its jumps.
+    this.#clock = parts.isShared ? { nowMs, monotonicMs: nowMs } : parts.clock;
   }
 
   /** A peer's clock showed `wallMs` since the question left, at `sentMs` (monotonic) and `sentWallMs`. */
   hear(peer: NodeId, wallMs: number, sentMs: number, sentWallMs = this.#clock.nowMs()): void {
     const atMs = this.#clock.monotonicMs();
     const ownMs = sentWallMs - sentMs;
-    const reading = { lowMs: wallMs - atMs, highMs: wallMs - sentMs, atMs, ownMs };
+    const reading = this.#parts.isShared
+      ? { lowMs: 0, highMs: 0, atMs, ownMs: 0 }
+      : { lowMs: wallMs - atMs, highMs: wallMs - sentMs, atMs, ownMs };
     this.#heard.set(peer, narrowed(reading, this.#heard.get(peer)));
     this.#ranking = undefined;
     const offsetsMs = [...this.#heard.values()].map(middleOf);

@@ -29,7 +29,7 @@ import {
 } from "./watched-result.ts";
 
 export interface WatchesParts
-  extends CoreWith<"clockCheck" | "cluster" | "peers" | "store" | "buckets"> {
+  extends CoreWith<"ports" | "clockCheck" | "cluster" | "peers" | "store" | "buckets"> {
   readonly linearizableBuckets: LinearizableBuckets;
 }
 
@@ -80,6 +80,10 @@ export class Watches {
   constructor(parts: WatchesParts, read: Reader) {
     this.#parts = parts;
     this.#reads = new WatchReads(parts.timers, read);
+    // A value may have expired.
+    parts.ports.sharedClock?.onJump(() => {
+      for (const waiter of this.#waiters) wake(waiter);
+    });
   }
 
   /** `leftMs` is what the caller's deadline allows. */

@@ -617,6 +617,12 @@ importers:
       '@fastify/cors':
         specifier: 'catalog:'
         version: 11.4.3
+      '@opentelemetry/api':
+        specifier: 'catalog:'
+        version: 1.10.0
+      '@opentelemetry/core':
+        specifier: 'catalog:'
+        version: 3.2.0(@opentelemetry/api@1.10.0)
       fastify:
         specifier: 'catalog:'
         version: 5.12.10
@@ -1460,6 +1466,9 @@ importers:
       vitest:
         specifier: 'catalog:'
         version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(vite@8.4.6(@types/node@26.6.13)(esbuild@0.28.2)(jiti@2.7.0)(tsx@4.23.18)(yaml@2.9.1))
+      zod:
+        specifier: 'catalog:'
+        version: 4.7.3
 
   packages/transport-grpc:
     dependencies:

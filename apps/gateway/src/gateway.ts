@@ -14,10 +14,14 @@ import { bodyTooLarge, type Certificate, Listener, refuseMalformed } from "./lis
 import { OpenBuckets } from "./open-buckets.ts";
 import { invalid, Problem, problemOf } from "./problem.ts";
 import { Status } from "./status.ts";
+import { inTrace } from "./traces.ts";
 import { JSON_TYPE } from "./values.ts";
 
 export interface GatewayOptions extends Admission {
-  /** The gateway has the permissions of this store's user. The caller closes the store. */
+  /**
+   * The gateway has the permissions of this store's user. The caller closes the store. Traces reach the nodes if the
+   * store has `callerTracer` as its tracer.
+   */
   readonly store: Store;
   readonly host: string;
   /** 0 picks a free port. */
@@ -151,7 +155,8 @@ export class Gateway {
         url: defined.path.replace(/\{(key|name)\}$/, "*").replace(/\{(\w+)\}/g, ":$1"),
         config: { endpoint: defined },
         exposeHeadRoute: !defined.answers[200]?.isStream,
-        handler: (request, reply) => void this.#serve(defined, check, request, reply),
+        handler: (request, reply) =>
+          void inTrace(request.headers, () => this.#serve(defined, check, request, reply)),
       });
     }
     await app.ready();

@@ -120,6 +120,40 @@ test("a client in another language is traced by the header of its call, and one 
   expect(new Set(receiver.spans.map(({ traceId }) => traceId))).toEqual(new Set([traced]));
 });
 
+test("a trace crosses the gateway, and a request with an invalid header is served without one", async () => {
+  const gateway = new CoterieProcess([
+    "http",
+    "--cluster",
+    cluster.addresses,
+    "--listen",
+    "127.0.0.1:0",
+  ]);
+  try {
+    const url = await gateway.firstLine();
+    const put = async (traceparent?: string): Promise<void> => {
+      const headers = traceparent === undefined ? {} : { traceparent };
+      const asked = { method: "PUT", body: "tea", headers };
+      expect((await fetch(`${url}/v1/buckets/carts/keys/bob?timeout=30s`, asked)).status).toBe(200);
+    };
+    receiver.spans.length = 0;
+    const [traced, other, span] = ["4".repeat(32), "5".repeat(32), "6".repeat(16)];
+    const invalid = [`ff-${other}-${span}-01`, `00-${other}-${"0".repeat(16)}-01`, "nonsense"];
+    for (const header of [...invalid, `00-${other}-${span}-00`]) await put(header);
+    await put(`00-${traced}-${span}-01`);
+    await put();
+    await put(`00-${traced}-${"7".repeat(16)}-01`);
+    await eventually(() => {
+      for (const parent of [span, "7".repeat(16)])
+        expect(tree(receiver.spans, parent)[0]).toMatch(/^n\d put$/);
+    });
+    expect(receiver.spans.filter(({ parentSpanId }) => parentSpanId === span)).toHaveLength(1);
+    expect(receiver.spans.map(({ traceId }) => traceId)).not.toContain(other);
+  } finally {
+    gateway.signal("SIGTERM");
+    await gateway.finished;
+  }
+});
+
 /** The events of a kind in the logs of these nodes. */
 function events(message: string, ids = ["n1", "n2", "n4"]) {
   const lines = ids.flatMap((id) => cluster.log(id).split("\n"));

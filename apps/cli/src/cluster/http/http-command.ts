@@ -201,9 +201,14 @@ async function connectPatiently(
   supervisor: Supervisor,
 ): Promise<Store | undefined> {
   const addresses = clusterAddresses(options.cluster);
+  const { callerTracer: tracer } = await import("@coterie/gateway");
   for (let told = ""; !supervisor.isStopAsked; await sleep(200)) {
     try {
-      return await connect(addresses, { name: "coterie http", tls: certificateOf(options) });
+      return await connect(addresses, {
+        name: "coterie http",
+        tls: certificateOf(options),
+        tracer,
+      });
     } catch (error) {
       if (!(error instanceof CoterieError)) throw error;
       const { message } = cliErrorOf(error);

@@ -214,8 +214,10 @@ async function gatewayOf(
   const usual = basePort + GATEWAY_PORT - BASE_PORT;
   const port = typeof http === "number" ? http : basePort === 0 || usual > 65_535 ? 0 : usual;
   const tokens = tokenFile === undefined ? [] : tokensIn(tokenFile);
+  const { callerTracer } = await import("@coterie/gateway");
   const store = await connect(nodes, {
     name: "coterie http",
+    tracer: callerTracer,
     tls: tls ?? false,
     connectTimeoutMs: READY_MS,
   });

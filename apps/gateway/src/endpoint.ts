@@ -123,7 +123,7 @@ export function checkerOf(defined: Endpoint): (request: Arrived) => Record<strin
         throw notIdempotent("this request cannot be recognised when it comes again");
       else if (NEVER_IGNORED.test(header) && headers[header] !== "identity")
         throw invalid(
-          `there is no header ${header} here. This request takes ${[...ofHeaders.values()].join(", ") || "none"}`,
+          `there is no header ${header} here. This request takes ${[...ofHeaders.values()].join(", ") || "none"}${INSTEAD.get(header) ?? ""}`,
         );
     }
     const checked = schema.safeParse(given);
@@ -140,9 +140,14 @@ export function checkerOf(defined: Endpoint): (request: Arrived) => Record<strin
   };
 }
 
+const EXPIRY_ADVICE =
+  "A put or a touch names its time as ?expiresAt=2030-01-31T12:00:00Z, and a change of a data type takes only ?ttl";
 const INSTEAD: ReadonlyMap<string, string> = new Map([
   ["key", ". For a key in the query, the path ends with /key"],
   ["ifVersion", ". A version is the header If-Match"],
+  ["coterie-expires-at", `. ${EXPIRY_ADVICE}`],
+  ["expiresAt", `. ${EXPIRY_ADVICE}`],
+  ["expiresAtMs", `. ${EXPIRY_ADVICE}`],
   ["context", ". A context is the header Coterie-Context"],
 ]);
 

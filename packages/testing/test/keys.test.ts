@@ -85,3 +85,11 @@ test("a context goes through text, and the write that it comes back with replace
     expect(() => contextFromText(wrong as never)).toThrow("this is no context");
   }
 });
+
+test.each(["keepExpiry", "ttl", "expiresAt"])(
+  "a linearizable put with %s is not advised a TTL of its bucket",
+  async (name) => {
+    const put = cluster.store.bucket("scores", { mode: "linearizable" }).put("k", 1, { [name]: 1 });
+    await expect(put).rejects.toThrow(/expiresAtMs of a (put|read)$/);
+  },
+);

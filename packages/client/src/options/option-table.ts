@@ -155,8 +155,11 @@ type CallName = { [K in Kind]: keyof (typeof OPTION_TABLE)[K] }[Kind];
 /** An `expiresAtMs` below this is a duration, or counts seconds. Only 1 is meant: it lets a value expire at once. */
 const EXPIRY_MS_MIN = 1e11;
 
-/** What to pass in place of an option that a call lacks. A lock or a read that is passed as the options has some. */
-const ADVICE: readonly (readonly [RegExp, string])[] = [
+/**
+ * What to pass in place of an option that a call lacks, and in which kinds of bucket, if not in all. The first row that
+ * fits counts. A lock or a read that is passed as the options has some of these names.
+ */
+const ADVICE: readonly (readonly [RegExp, string, Kind[]?])[] = [
   [/^token$/, "To protect a linearizable write with a lock, pass { fence: lock.token }"],
   [/^version$/, "To compare the version of a linearizable key, pass { ifVersion: read.version }"],
   [
@@ -167,6 +170,17 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
   [
     /^(ifVersion|fence)$/,
     'Conditions belong to put and delete in a bucket with { mode: "linearizable" }. In a transaction, fence belongs to commit or transact',
+  ],
+  [
+    /^keepExpiry$/,
+    "To keep an expiry, use update, or put with the expiresAtMs of a read",
+    ["siblings", "merged", "linearizable"],
+  ],
+  [/^(ttl|expir|maxAge)/, "An expiry is ttlMs or expiresAtMs of a put", ["linearizable", "raw"]],
+  [
+    /^(ttl|expir|maxAge|keepExpiry)/,
+    "A data type expires by the ttlMs of a change, or { definition: { ttlMs } } of its bucket",
+    ["typed"],
   ],
   [
     /^(ttl|expir|maxAge)/,
@@ -278,8 +292,8 @@ export class OptionGate {
 
   /** Refuses an option that the call does not have. Only `strict: true` may pass: linearizable calls are strict. */
   #checkOther(call: CallName, name: string, given: Record<string, unknown>): void {
-    if (this.#kind === "linearizable" && call !== "bucket") {
-      if (name === "strict" && given[name] === true) return;
+    if (this.#kind === "linearizable") {
+      if (name === "strict" && given[name] === true && call !== "bucket") return;
       checkLinearizableOptions({ [name]: given[name] });
     }
     const isDefault = (call === "connect" || call === "bucket") && DEFAULT_NAMES.includes(name);
@@ -289,7 +303,10 @@ export class OptionGate {
     );
     const advice = isDefault
       ? `For all calls, pass { defaults: { ${name}: … } }`
-      : ADVICE.find(([like]) => unknown.some((each) => like.test(each)))?.[1];
+      : ADVICE.find(
+          ([like, , kinds]) =>
+            (kinds?.includes(this.#kind) ?? true) && unknown.some((each) => like.test(each)),
+        )?.[1];
     const more = call === "putMany" ? ", and each entry takes those of put" : "";
     throw new CoterieError(
       "INVALID",

@@ -131,6 +131,17 @@ const ROWS: readonly Row[] = [
   written("pass { ifVersion: read.version }", { version: 0 }, { ifVersion: 0 }, bank),
   written("left out: in a linearizable bucket", { w: 2 }, {}, bank),
   written("An expiry is ttlMs", { ttl: 60 }, TTL),
+  written("put with the expiresAtMs of a read", { keepExpiry: true }, { expiresAtMs: 4e12 }, bank),
+  opened(
+    "left out: in a linearizable bucket",
+    { mode: "linearizable", w: 2 },
+    { mode: "linearizable" },
+  ),
+  [
+    "expires by the ttlMs of a change",
+    (k) => sets().add(k, "a", { expiresAtMs: 4e12 } as never),
+    (k) => sets().add(k, "a", TTL),
+  ],
   written(
     "left out where expiresAtMs is given",
     { ...TTL, expiresAtMs: 4e12 },

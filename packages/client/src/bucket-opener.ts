@@ -28,6 +28,7 @@ import { type Kind, OptionGate } from "./options/option-table.ts";
 import { Commits } from "./transactions/commits.ts";
 import { Transactor } from "./transactions/transact.ts";
 import { ValueCodec } from "./values/value-codec.ts";
+import { winnerUnder } from "./writes/kept-winner.ts";
 import { KeyQueues } from "./writes/key-queues.ts";
 import { Operations } from "./writes/operations.ts";
 import { type OwnWrites, ownWritesOfStore } from "./writes/own-writes.ts";
@@ -128,7 +129,8 @@ export class BucketOpener {
       return new SiblingBucket({ codec, writes: valueWrites(scope), ...scope });
     const order = merge === "lww" ? this.#order : undefined;
     const ownWrites = order ? undefined : this.#ownWritesOf(name);
-    const parts = { order, lastSeen: order?.lastSeen, ownWrites, ...scope };
+    const winnerOf = merge === "lww" ? undefined : winnerUnder(merge, codec);
+    const parts = { order, lastSeen: order?.lastSeen, ownWrites, winnerOf, ...scope };
     const queues = order?.queues ?? this.#queues();
     return new MergedBucket({ merge, queues, codec, writes: valueWrites(parts), ...parts });
   }

@@ -47,6 +47,8 @@ interface Choices {
     readonly basis: Basis;
     readonly terms: Pick<LinearizablePutOptions, "ifVersion" | "fence" | "ttlMs" | "expiresAtMs">;
   };
+  /** What a put has written in place of its own value, because a stored value has won against it. */
+  winner: (Pick<Choices["update"], "terms"> & { readonly value: RawValue }) | undefined;
   /** The result of the function of `transact`. */
   transaction: object;
   conditions: Conditions;

@@ -19,7 +19,7 @@ import type { LiveKey } from "../ranges/live-keys.ts";
 import type { Receipt } from "../result.ts";
 import { Atomic } from "../transactions/atomic.ts";
 import type { Commits } from "../transactions/commits.ts";
-import { makeJoinable } from "../transactions/members.ts";
+import { makeJoinable, replacedAt } from "../transactions/members.ts";
 import { Slips } from "../transactions/slips.ts";
 import type { Transaction, TransactOptions, Transactor } from "../transactions/transact.ts";
 import { groupBytes, idOfKey, type Key, ownKey as keyInGroup } from "../values/key.ts";
@@ -199,7 +199,10 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
   ): Promise<VersionedWrite> {
     const { bucket, group, linearizableKvClient: keys, codec, writes } = this.#parts;
     const write = keys.beginWrite(bucket, keyInGroup(key, group), options);
-    return writes(write.withValue(content && codec.encodePut(content.value, write.key, write)));
+    const replaced = content && replacedAt(this.#parts, write.key, options.ifVersion, write);
+    return writes(
+      write.withValue(content && codec.encodePut(content.value, write.key, write, replaced)),
+    );
   }
 
   /**
@@ -232,7 +235,7 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
       const decode = () => codec.decode(siblings[0]!);
       const before = siblings[0] && (await codec.inTime(shown(decode, read, bucket, ownKey), left));
       const running = slips.begin((used) => idOfKey(used) === name);
-      const work = () => codec.encodeChange(change(before), ownKey);
+      const work = () => codec.encodeChange(change(before), ownKey, siblings);
       const value = await queues.run(name, work, left(), running);
       const expiry = expiryAfter(siblings, taken);
       const terms = { fence: taken.fence, ifVersion: version, ...expiry };

@@ -14,6 +14,7 @@ import {
 import type { Basis, Read, SettledRead, ValueRead, Written } from "../result.ts";
 import { type FullKey, groupBytes, idOfKey, type Key, keyOfEntry } from "../values/key.ts";
 import { andThen } from "../values/shown.ts";
+import type { Replaced } from "../values/value-codec.ts";
 import type { KeyQueues } from "../writes/key-queues.ts";
 import { readKey } from "../writes/own-reads.ts";
 import {
@@ -95,11 +96,14 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
     return new MergedBucket({ ...this.#parts, group: groupBytes(name, this.#parts.group) });
   }
 
-  /** Replaces the value of the key. A concurrent write survives, and is merged with this one. */
+  /**
+   * Replaces the value of the key. A concurrent write survives, and is merged with this one. With `latestBy`, `max` or
+   * `min`, a stored value that wins the merge stays, unless you pass its read as the `basis`.
+   */
   put(key: Key, value: T, options: SettledPutOptions = {}, ...surplus: []): Promise<Written> {
     return rejecting(() => {
       const taken = this.#parts.gate.take("put", options, surplus);
-      return this.#replace(this.#keyOf(key), { value }, taken);
+      return this.#replace(this.#keyOf(key), { value, basis: options.basis }, taken);
     });
   }
 
@@ -111,17 +115,19 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
     });
   }
 
-  /** A put, or without `content` a delete. */
+  /** A put, or without `content` a delete. Its `basis` is the caller's own object, of which the options have a copy. */
   #replace(
     key: FullKey,
-    content: { readonly value: T } | undefined,
+    content: (Pick<SettledPutEntry<T>, "value"> & SettledDeleteOptions) | undefined,
     options: SettledPutOptions,
     isOfList = false,
   ): Promise<Written> {
     const { codec, writes } = this.#parts;
     const write = beginWrite(this.#parts, key, options, "unseen");
     write.hasPlace = isOfList;
-    return writes.write(write.withValue(content && codec.encodePut(content.value, key, write)));
+    const value =
+      content && codec.encodePut(content.value, key, write, codec.replacedBy(content.basis));
+    return writes.write(write.withValue(value));
   }
 
   #keyOf(key: Key, group?: Key): FullKey {
@@ -160,10 +166,10 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
     const name = nameOfKey(bucket, ownKey);
     const limits = limitsOfChange(options, kvClient.sender.timeLeft(taken)());
     const patience = { signal: taken.signal, timeoutMs: options.timeoutMs, isPatient: true };
-    const changed = (found: Read<T>) => {
+    const changed = (found: Read<T>, replaced: Replaced) => {
       const read = this.#mergeSiblings(found);
       const before = read.kind === "value" ? read.value : undefined;
-      const work = () => codec.encodeChange(change(before), ownKey);
+      const work = () => codec.encodeChange(change(before), ownKey, replaced);
       return queues.run(name, work, limits);
     };
     const update = (operation: Operation): Promise<Written> => {
@@ -191,7 +197,7 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
       // The context of an entry that was read belongs to its source. Any other one may be meant as a basis.
       if ("kind" in entry) delete each.context;
       const taken = this.#parts.gate.take("put", { ...each, bookmark: each.bookmark ?? bookmark });
-      return this.#replace(this.#keyOf(key, group), { value }, taken, true);
+      return this.#replace(this.#keyOf(key, group), { value, basis: each.basis }, taken, true);
     };
     return putMany<SettledPutEntry<T>>(
       entries,

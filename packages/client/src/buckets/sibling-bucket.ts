@@ -6,6 +6,7 @@ import { type DeleteManyOptions, type ManyOptions, putMany } from "../ranges/man
 import type { Basis, Read, Seen, SiblingsRead, ValueRead, Written } from "../result.ts";
 import { waitInTime } from "../time/call-time.ts";
 import { type FullKey, groupBytes, type Key, keyOfEntry, ownKey } from "../values/key.ts";
+import type { Replaced } from "../values/value-codec.ts";
 import { lastingBasis } from "../writes/last-seen.ts";
 import { readKey } from "../writes/own-reads.ts";
 import { FUNCTION_TOO_SLOW } from "../writes/running-functions.ts";
@@ -83,7 +84,9 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
     const taken = gate.take("put", options);
     gate.checkBasis("put", basis, taken);
     const write = beginWrite(this.#parts, key, taken, lastingBasis(basis));
-    return writes.write(write.withValue(codec.encodePut(value, key, write)));
+    return writes.write(
+      write.withValue(codec.encodePut(value, key, write, codec.replacedBy(basis))),
+    );
   }
 
   /** Deletes what `seen` has seen. Other writes stay. */
@@ -110,8 +113,8 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
     const taken = gate.take("update", options);
     const own = ownKey(key, group);
     const limits = limitsOfChange(options, kvClient.sender.timeLeft(taken)());
-    const changed = (read: Read<T>) => {
-      const value = codec.encodeChange(change(read), own);
+    const changed = (read: Read<T>, replaced: Replaced) => {
+      const value = codec.encodeChange(change(read), own, replaced);
       return waitInTime(value, limits, kvClient.sender, FUNCTION_TOO_SLOW);
     };
     return operations.run({ bucket, key: own }, taken, (operation) =>

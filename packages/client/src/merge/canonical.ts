@@ -21,6 +21,11 @@ export function canonical(value: unknown): string {
   }
 }
 
+/** The greater value in canonical order, which is arbitrary but the same everywhere. */
+export function greater<I>(a: I, b: I): I {
+  return canonical(a) >= canonical(b) ? a : b;
+}
+
 function sorted(json: unknown): string {
   if (Array.isArray(json)) return `[${json.map(sorted).join(",")}]`;
   if (typeof json !== "object" || json === null) return JSON.stringify(json);

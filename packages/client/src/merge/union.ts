@@ -1,5 +1,5 @@
 import type { MergeFunction } from "../core.ts";
-import { canonical } from "./canonical.ts";
+import { canonical, greater } from "./canonical.ts";
 
 /** A `MergeFunction` of lists. The values of the bucket may be readonly or not. */
 export type ListMerge<I> = (a: readonly I[], b: readonly I[]) => I[];
@@ -33,8 +33,4 @@ function itemsOf<I>(items: readonly I[], id: (item: I) => string, merge: MergeFu
     byId.set(name, known === undefined ? item : merge(known, item));
   }
   return [...byId].sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0)).map(([, item]) => item);
-}
-
-function greater<I>(a: I, b: I): I {
-  return canonical(a) >= canonical(b) ? a : b;
 }

@@ -20,14 +20,15 @@ import {
   keyIn,
   type Member,
   memberOf,
+  replacedAt,
 } from "./members.ts";
 
 /** One call before `commit`, or what it has thrown. */
 type Step = (Item & { readonly encoded?: Promise<Encoded> }) | { readonly error: unknown };
 
 /**
- * Checks, puts and deletes of up to 100 keys of one bucket, which take effect together or not at all. Nothing is sent
- * before `commit`, which also reports what is wrong with the calls before it.
+ * Checks, puts and deletes of up to 100 keys of one bucket, which take effect together or not at all. Nothing is
+ * written before `commit`, which also reports what is wrong with the calls before it.
  */
 export class Atomic<T> {
   readonly #member: Member<T>;
@@ -47,7 +48,13 @@ export class Atomic<T> {
     return this.#add(() => {
       const { group, ifVersion, ...expiry } = this.#member.gate.take("atomic.put", options);
       const own = keyIn(this.#member, key, group);
-      const encoded = encodeFor(this.#member, own, value, expiry);
+      const encoded = encodeFor(
+        this.#member,
+        own,
+        value,
+        expiry,
+        replacedAt(this.#member, own, ifVersion),
+      );
       return { action: "put", key: own, ifVersion, encoded };
     });
   }

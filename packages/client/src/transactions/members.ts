@@ -5,8 +5,10 @@ import type { LinearizableKvClient } from "../messages/linearizable-kv-client.ts
 import type { LinearizablePutOptions } from "../options/call-options.ts";
 import { checkLinearizableOptions } from "../options/option-checks.ts";
 import type { OptionGate } from "../options/option-table.ts";
+import type { CallLimits } from "../time/call-time.ts";
 import { type FullKey, groupBytes, type Key, ownKey } from "../values/key.ts";
 import type { RawValue } from "../values/raw-value.ts";
+import type { Replaced } from "../values/value-codec.ts";
 import type { Operations } from "../writes/operations.ts";
 import type { Commits } from "./commits.ts";
 
@@ -28,7 +30,8 @@ export interface Member<T> {
   readonly operations: Operations;
   readonly linearizableKvClient: LinearizableKvClient;
   readonly codec: {
-    encode(value: T, key: FullKey): Promise<RawValue>;
+    readonly dropsFields?: boolean;
+    encode(value: T, key: FullKey, replaced?: Replaced): Promise<RawValue>;
     decode(stored: RawValue): Promise<T>;
   };
 }
@@ -71,6 +74,24 @@ export function keyIn(
   return ownKey(key, named === undefined ? group : groupBytes(named));
 }
 
+/**
+ * What a put with `ifVersion` replaces, if the schema may have hidden a part of it from the caller. Only then is the
+ * key read again. If it has another version by now, the put fails anyway.
+ */
+export function replacedAt(
+  { bucket, codec, linearizableKvClient: keys }: Member<unknown>,
+  key: FullKey,
+  ifVersion: number | undefined,
+  { signal, timeoutMs }: CallLimits = {},
+): Replaced | undefined {
+  if (!ifVersion || !codec.dropsFields) return undefined;
+  const replaced = keys
+    .get(keys.sender.begin(bucket, key, { signal, timeoutMs }))
+    .then(({ version, siblings }) => (version === ifVersion ? siblings : []));
+  replaced.catch(() => {});
+  return replaced;
+}
+
 /** A value as it is stored, and as it is sent. */
 export interface Encoded {
   readonly raw: RawValue;
@@ -83,9 +104,10 @@ export function encodeFor<T>(
   key: FullKey,
   value: T,
   expiry: Pick<LinearizablePutOptions, "ttlMs" | "expiresAtMs">,
+  replaced?: Replaced,
 ): Promise<Encoded> {
   checkLinearizableOptions(expiry);
-  const encoded = member.codec.encode(value, key).then((raw) => ({
+  const encoded = member.codec.encode(value, key, replaced).then((raw) => ({
     raw,
     content: contentOf(raw, expiry, member.linearizableKvClient.sender.now()),
   }));

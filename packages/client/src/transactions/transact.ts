@@ -126,7 +126,8 @@ export class Transaction<T> {
   ): void {
     const { group, keepExpiry, ...expiry } = this.#member.gate.take("tx.put", options);
     const use = this.#use(key, { group });
-    const put = encodeFor(this.#member, use.key, value, expiry);
+    const stored = use.read?.stored;
+    const put = encodeFor(this.#member, use.key, value, expiry, stored && [stored]);
     use.write = { put: keepExpiry ? this.#withExpiryOf(use, put) : put };
   }
 

@@ -11,15 +11,19 @@ import {
   whyRounded,
 } from "@coterie/core";
 import { CoterieError } from "../coterie-error.ts";
-import type { Read } from "../result.ts";
+import type { Basis, Read } from "../result.ts";
 import { type CallLimits, type Waits, waitInTime } from "../time/call-time.ts";
 import { type FullKey, showKey } from "./key.ts";
 import { type EncodingName, lastExpiryOf, type RawRead, type RawValue } from "./raw-value.ts";
 import { andThen } from "./shown.ts";
 import { snapshot } from "./snapshot.ts";
 import { describeIssues, type StandardSchema } from "./standard-schema.ts";
+import { hasDroppedField, withUnknownFields } from "./unknown-fields.ts";
 
 type Validated<T> = Awaited<ReturnType<StandardSchema<unknown, T>["~standard"]["validate"]>>;
+
+/** The stored values that a write was made from. */
+export type Replaced = readonly RawValue[] | Promise<readonly RawValue[]>;
 
 const encoder = new TextEncoder();
 const SHORT_TEXT_MAX = 1_024;
@@ -34,6 +38,9 @@ export class ValueCodec<T> {
   readonly #schema: StandardSchema<unknown, T> | undefined;
   readonly #waits: Waits | undefined;
   #isSchemaAsync = false;
+  #dropsFields = false;
+  /** The values of the reads that may become a basis, by their contexts. Empty unless the schema drops fields. */
+  readonly #reads = new WeakMap<Uint8Array, readonly RawValue[]>();
 
   constructor(
     bucket: string,
@@ -52,6 +59,18 @@ export class ValueCodec<T> {
     return this.#schema !== undefined;
   }
 
+  /** Whether the schema has ever dropped a field of a value that was read. */
+  get dropsFields(): boolean {
+    return this.#dropsFields;
+  }
+
+  /** What a put with this basis replaces, if the basis is a read through this codec and the schema drops fields. */
+  replacedBy(basis: Basis | undefined): readonly RawValue[] | undefined {
+    return this.#dropsFields && typeof basis === "object"
+      ? this.#reads.get(basis?.context)
+      : undefined;
+  }
+
   /** Waits for a result that the schema has to check, within the limits of its call. A schema may hang. */
   inTime<R>(result: R | Promise<R>, left: () => CallLimits): R | Promise<R> {
     if (this.#schema === undefined || this.#waits === undefined || !isPromise(result))
@@ -63,11 +82,16 @@ export class ValueCodec<T> {
    * Like `encode`, for a put that may wait in a queue before it looks at the result. Only a failure or a schema needs
    * a promise. The bytes may be a part of a larger array, so copy them to keep them.
    */
-  encodePut(value: T, key: FullKey, limits: CallLimits): RawValue | Promise<RawValue> {
+  encodePut(
+    value: T,
+    key: FullKey,
+    limits: CallLimits,
+    replaced?: Replaced,
+  ): RawValue | Promise<RawValue> {
     let encoded: RawValue | Promise<RawValue>;
     try {
       encoded = this.#schema
-        ? this.inTime(this.encode(value, key), () => limits)
+        ? this.inTime(this.encode(value, key, replaced), () => limits)
         : this.#bytesOf(value, shortLivedUtf8);
     } catch (error) {
       encoded = Promise.reject(error);
@@ -76,12 +100,22 @@ export class ValueCodec<T> {
     return encoded;
   }
 
-  /** Encodes what the value is now. The caller may change it before the promise resolves. */
-  async encode(value: T, key?: FullKey): Promise<RawValue> {
+  /**
+   * Encodes what the value is now. The caller may change it before the promise resolves. The fields of `replaced` that
+   * the schema does not know are kept.
+   */
+  async encode(value: T, key?: FullKey, replaced: Replaced = []): Promise<RawValue> {
     if (this.#schema === undefined) return this.#bytesOf(value);
     const result = this.#validateNow(this.#schema, value);
     const checked = this.#valueOf(isPromise(result) ? await result : result, "to be written", key);
-    return this.#bytesOf(checked);
+    const encoded = await this.#bytesOf(checked);
+    if (!this.#dropsFields || encoded.encoding !== "json") return encoded;
+    let text = decodeUtf8(encoded.bytes);
+    for (const { bytes, encoding } of await replaced) {
+      if (encoding !== "json") continue;
+      text = await withUnknownFields(text, decodeUtf8(bytes), (each) => this.#readAgain(each));
+    }
+    return { bytes: encodeUtf8(text), encoding: "json" };
   }
 
   #bytesOf(value: T, utf8 = encodeUtf8): RawValue | Promise<RawValue> {
@@ -105,9 +139,10 @@ export class ValueCodec<T> {
   async encodeChange(
     result: T | undefined | Promise<T | undefined>,
     key: FullKey,
+    replaced: Replaced,
   ): Promise<RawValue | undefined> {
     const value = isPromise(result) ? await result : result;
-    return value === undefined ? undefined : this.encode(value, key);
+    return value === undefined ? undefined : this.encode(value, key, replaced);
   }
 
   /** An asynchronous schema may look at the value later, so it gets a copy. Only a result shows that it is one. */
@@ -125,12 +160,26 @@ export class ValueCodec<T> {
   async decode({ bytes, encoding }: RawValue): Promise<T> {
     const read = this.#read(bytes, encoding);
     if (this.#schema === undefined) return read as T;
-    return this.#valueOf(await this.#schema["~standard"].validate(read), "that was read");
+    const value = this.#valueOf(await this.#schema["~standard"].validate(read), "that was read");
+    if (this.#encoding === "json") {
+      // Some schemas change their input, and return it.
+      this.#dropsFields ||= hasDroppedField(
+        value === read ? this.#read(bytes, encoding) : read,
+        value,
+      );
+    }
+    return value;
   }
 
   /** Decodes the values of a read. The usual one, with one value and no schema, needs no promise. */
   decodeRead(raw: RawRead): Read<T> | Promise<Read<T>> {
-    const decoded = this.#decodeSiblings(raw);
+    let decoded = this.#decodeSiblings(raw);
+    if (this.#schema !== undefined) {
+      decoded = andThen(decoded, (read): Read<T> => {
+        if (this.#dropsFields) this.#reads.set(raw.context, raw.siblings);
+        return read;
+      });
+    }
     return raw.behind ? andThen(decoded, (read): Read<T> => ({ behind: true, ...read })) : decoded;
   }
 

@@ -46,7 +46,7 @@ export async function updateKey<T>(
   operation: Operation,
   key: FullKey,
   options: UpdateOptions,
-  change: (read: Read<T>) => Promise<RawValue | undefined>,
+  change: (read: Read<T>, replaced: readonly RawValue[]) => Promise<RawValue | undefined>,
   basisOf: (read: Basis) => Basis = (read) => read,
 ): Promise<Written> {
   const { bucket, kvClient, codec, writes } = parts;
@@ -64,7 +64,7 @@ export async function updateKey<T>(
     // The nodes recognise the operation. They only have to confirm that enough of them have it.
     const value = isDone
       ? read.siblings[0] && { ...read.siblings[0], bytes: copyOf(read.siblings[0].bytes) }
-      : await change(await codec.inTime(decode(), () => reading));
+      : await change(await codec.inTime(decode(), () => reading), read.siblings);
     operation.bytesHeld = value?.bytes.length ?? 0;
     const basis: Basis = isDone ? "unseen" : basisOf(lastingBasis(read));
     return operation.choose("update", { value, basis, terms });

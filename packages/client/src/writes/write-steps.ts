@@ -10,6 +10,7 @@ import type { LinearizableKvClient, VersionedWrite } from "../messages/lineariza
 import { type AnyWriteOptions, type Updated, Write } from "../messages/write.ts";
 import type { Basis } from "../result.ts";
 import type { FullKey } from "../values/key.ts";
+import type { Winner, WinnerOf } from "./kept-winner.ts";
 import { lastingBasis } from "./last-seen.ts";
 import type { Operations } from "./operations.ts";
 import { type ReadParts, readToReplace } from "./own-reads.ts";
@@ -19,6 +20,8 @@ export interface WriteParts extends ReadParts {
   readonly operations: Operations;
   /** Only for `lww`. */
   readonly order?: WriteOrder | undefined;
+  /** Only for a merge function under which a stored value can win against a put. */
+  readonly winnerOf?: WinnerOf | undefined;
 }
 
 /** Takes a write through the remaining steps. */
@@ -137,13 +140,29 @@ const withBasis: Step = (write, next, parts) => {
   const order = basis !== undefined && operation.isIdFromCaller ? undefined : parts.order;
   const known =
     operation.recall("basis") ?? order?.basisOf(operation, write, basis ?? "unseen") ?? basis;
-  if (known !== undefined) return next(write.basedOn(known));
-  // The values are not decoded, so a bad one can be replaced.
+  if (known !== undefined)
+    return next(withWinner(write, operation.recall("winner")).basedOn(known));
+  // The values need not be readable, so a bad one can be replaced.
   return readToReplace(parts, operation, write).then(({ read, isDone }) => {
     ownWrites!.replacedBytes = bytesOfRead(read);
-    return next(write.basedOn(isDone ? "unseen" : lastingBasis(read)));
+    const send = (winner?: Winner): Promise<Updated> =>
+      next(
+        withWinner(write, operation.choose("winner", winner)).basedOn(
+          isDone ? "unseen" : lastingBasis(read),
+        ),
+      );
+    return parts.winnerOf?.(write, read.siblings).then(send) ?? send();
   });
 };
+
+/** Lets a put write the winner in place of its own value. A repeat has the same basis, so it needs the same value. */
+function withWinner(write: Write, winner: Winner | undefined): Write {
+  if (winner === undefined) return write;
+  const { value, terms } = winner;
+  write.operation.bytesHeld = value.bytes.length;
+  Object.assign(write.options, terms);
+  return write.withValue(value);
+}
 
 /** The first attempt may have been made in another process, with no more than the given basis. */
 const withRawBasis: Step = (write, next, { order }) => {

@@ -7,7 +7,7 @@ import {
   type RawRead,
   type RawValue,
 } from "@coterie/client";
-import { checkJsonDepth, VALUE_DEPTH_MAX, whyNotJson } from "@coterie/core";
+import { checkJsonDepth, isJsonScalar, VALUE_DEPTH_MAX, whyNotJson } from "@coterie/core";
 import * as z from "zod";
 import { bytesIn } from "./entries.ts";
 import { LIMITS } from "./limits.ts";
@@ -67,6 +67,7 @@ export function valueOfBody(bytes: Buffer, contentType = ""): RawValue {
       const advice = `send Content-Type: ${JSON_TYPE}, or text/plain to store it as text`;
       throw invalid(`the body looks like JSON, but its type is that of a form: ${advice}`, 415);
     }
+    if (isJsonScalar(bytes)) return { bytes, encoding: "json" };
     return { bytes, encoding: isUtf8(bytes) ? "utf8" : "bytes" };
   }
   if (!type.startsWith("text/")) return { bytes, encoding: "bytes" };

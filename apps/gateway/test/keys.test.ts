@@ -19,6 +19,8 @@ describe("values", () => {
     ["text", TEXT, "grüß dich\n", "text/plain; charset=utf-8"],
     ["empty text", TEXT, "", "text/plain; charset=utf-8"],
     ["what curl -d sends", FORM, "milk", "text/plain; charset=utf-8"],
+    ["a number from curl -d", FORM, "5", "application/json"],
+    ["a number as text", TEXT, "5", "text/plain; charset=utf-8"],
     [
       "a page, as text",
       { "content-type": "text/html" },
@@ -94,6 +96,9 @@ describe("values", () => {
     expect(await expiry()).toBe("2090-01-01T00:00:00.000Z");
     const touched = await world.one.send("POST lww/touch?key=brief&expiresAt=2091-01-01T00:00:00Z");
     expect([touched.json, await expiry()]).toEqual([{ found: true }, "2091-01-01T00:00:00.000Z"]);
+    const asHeader = { ...TEXT, "coterie-expires-at": "2090-01-01T00:00:00Z" };
+    const refused = await world.one.send("PUT lww/keys/brief", asHeader, "a");
+    expect(refused.json.detail).toContain("?expiresAt=");
     await world.one.send("PUT lww/keys/brief?ttl=1ms", TEXT, "a");
     await expect.poll(async () => (await world.one.send("GET lww/keys/brief")).status).toBe(404);
     expect((await world.one.send("POST lww/touch?key=brief&ttl=1h")).json.code).toBe("NOT_FOUND");

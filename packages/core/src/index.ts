@@ -56,6 +56,7 @@ export {
   hasDecimals,
   integerOf,
   isDecimal,
+  isJsonScalar,
   keepsItsValue,
   whyRounded,
   withNumbersAsText,

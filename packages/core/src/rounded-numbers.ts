@@ -149,3 +149,14 @@ function endOfString(text: string, start: number): number {
     if ((end - before) % 2 === 1) return end;
   }
 }
+
+/**
+ * Whether a value that came without a type is a number, `true` or `false`, and so is stored as JSON. `007`, `1e5` and a
+ * number that JavaScript would round are more likely ids, and stay text.
+ */
+export function isJsonScalar(bytes: Uint8Array): boolean {
+  if (bytes.length > 32) return false;
+  const text = String.fromCharCode(...bytes);
+  if (text === "true" || text === "false") return true;
+  return /^-?(0|[1-9]\d*)(\.\d+)?$/.test(text) && keepsItsValue(text);
+}

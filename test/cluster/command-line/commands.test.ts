@@ -62,6 +62,39 @@ test("siblings do not pass for a value in a pipe, and the command that settles t
   expect((await json("get", "carts", "bob")).values).toEqual(["both"]);
 });
 
+test("put stores a number as a number, and what looks like an id as text", async () => {
+  await using store = await cluster.connect();
+  const quota = store.bucket("quota", { mode: "lww" });
+  await quota.get("acme");
+  const cases = {
+    "5": 5,
+    "0.50": 0.5,
+    true: true,
+    "007": "007",
+    "1e5": "1e5",
+    "12345678901234567891": "12345678901234567891",
+  };
+  for (const [text, value] of Object.entries(cases)) {
+    await json("put", "quota", "acme", text);
+    expect(await quota.get("acme")).toHaveProperty("value", value);
+    expect((await cluster.run(["get", "quota", "acme"])).stdout).toBe(text);
+  }
+  await json("put", "quota", "acme", "5", "--text-value");
+  expect(await quota.get("acme")).toHaveProperty("value", "5");
+});
+
+test("put and touch name the time at which a value expires", async () => {
+  await using store = await cluster.connect();
+  const offers = store.bucket("offers", { mode: "lww" });
+  await offers.get("tea");
+  await json("put", "offers", "tea", "cheap", "--expires-at", "2090-01-01T01:00:00+01:00");
+  expect(await offers.get("tea")).toHaveProperty("expiresAtMs", Date.UTC(2090, 0));
+  await json("touch", "offers", "tea", "--expires-at", "2091-01-01T00:00:00Z");
+  expect(await offers.get("tea")).toHaveProperty("expiresAtMs", Date.UTC(2091, 0));
+  const withoutZone = await cluster.run(["touch", "offers", "tea", "--expires-at", "2092-01-01"]);
+  expect(withoutZone).toMatchObject({ code: 2, stderr: expect.stringContaining("with its zone") });
+});
+
 test("put stores a JSON object only if it is told as what, and refuses an endless input", async () => {
   const put = ["put", "kinds", "object", '{"a":1}'];
   expect(await cluster.run(put)).toMatchObject({
@@ -111,7 +144,7 @@ test("buckets are created once, listed and shown", async () => {
   expect((await json("bucket", "list")).buckets).toContainEqual(shown);
   await json("put", "metrics", "cpu", "1");
   await json("put", "metrics", "cpu", "2");
-  expect((await json("get", "metrics", "cpu")).values).toEqual(["2"]);
+  expect((await json("get", "metrics", "cpu")).values).toEqual([2]);
 });
 
 test("a bucket's definition is known at every node", async () => {

@@ -44,7 +44,7 @@ test("a write names the version that it replaces, and says which one is there in
   await json("bucket", "create", "accounts", "--mode", "linearizable");
   const { version } = await json("put", "accounts", "alice", "10", "--if-version", "0");
   expect(version).toBeGreaterThan(0);
-  expect(await json("get", "accounts", "alice")).toMatchObject({ values: ["10"], version });
+  expect(await json("get", "accounts", "alice")).toMatchObject({ values: [10], version });
   expect((await cluster.run(["get", "accounts", "alice"])).stderr).toContain(`version ${version}`);
   expect(await json("put", "accounts", "alice", "11", "--if-version", "0")).toMatchObject({
     ...{ code: 4, error: { code: "version_mismatch", version } },
@@ -70,14 +70,17 @@ test("a write names the version that it replaces, and says which one is there in
 
 test("explain shows what each replica of a linearizable key has, and status counts the keys", async () => {
   await json("bucket", "create", "accounts", "--mode", "linearizable");
-  const { version } = await json("put", "accounts", "carol", "100");
+  const { version } = await json("put", "accounts", "carol", "100", "--text-value");
   const { replicas } = await json("explain", "accounts", "carol");
   expect(replicas).toHaveLength(3);
   expect(replicas[0].versions).toMatchObject([{ version, valueBytes: 3 }]);
   const shown = await cluster.run(["explain", "accounts", "carol"]);
   expect(shown.stdout).toContain(`version ${version}  3 B of text`);
   const { nodes } = await json("status");
-  for (const { linearizableKeys } of nodes) expect(linearizableKeys).toBeGreaterThan(0);
+  for (const { rows, linearizableKeys } of nodes) {
+    expect(linearizableKeys).toBeGreaterThan(0);
+    expect(rows).toBeGreaterThanOrEqual(linearizableKeys);
+  }
   expect((await cluster.run(["status"])).stdout).toContain("linearizable key");
 });
 
@@ -93,9 +96,9 @@ test("linearizable keys are listed, exported and imported again, without writing
   expect(await json("import", "copy", file)).toMatchObject({ code: 0, unchanged: 1, written: 0 });
   await json("put", "copy", "ada", "2");
   expect(await json("import", "copy", file)).toMatchObject({ code: 0, skipped: 1 });
-  expect(await json("get", "copy", "ada")).toMatchObject({ values: ["2"] });
+  expect(await json("get", "copy", "ada")).toMatchObject({ values: [2] });
   expect(await json("import", "copy", file, "--replace")).toMatchObject({ code: 0, written: 1 });
-  expect(await json("get", "copy", "ada")).toMatchObject({ values: ["1"] });
+  expect(await json("get", "copy", "ada")).toMatchObject({ values: [1] });
   await using store = await cluster.connect();
   const keys = [];
   for await (const { key } of store.bucket("copy", { mode: "linearizable" }).keys()) keys.push(key);

@@ -1,6 +1,6 @@
 import { type Command, Option } from "@commander-js/extra-typings";
 import type { RawBucket } from "@coterie/client";
-import { encodeUtf8 } from "@coterie/core";
+import { encodeUtf8, isJsonScalar } from "@coterie/core";
 import { CliError } from "../cli-error.ts";
 import { bookmarkOption } from "../shared/connection/bookmark-file.ts";
 import { addClusterOptions } from "../shared/connection/cluster-options.ts";
@@ -11,6 +11,7 @@ import { ttl } from "../shared/input/ttl.ts";
 import { contextBytesFromText, encodeValue, isJson } from "../shared/output/key-value-text.ts";
 import { note, type Terminal } from "../shared/output/terminal.ts";
 import { addConditionOptions } from "./condition-options.ts";
+import { expiresAtOption } from "./expires-at-option.ts";
 import { printWritten } from "./write-result.ts";
 
 /** More than any node takes. The node knows its own limit, and names it. */
@@ -34,17 +35,21 @@ export function define(command: Command, terminal: Terminal): void {
     .addOption(
       new Option(
         "--text-value",
-        "store the value as text, although it is a JSON object or array",
+        "store the value as text, although it is a number, true, false, or a JSON object or array",
       ).conflicts("jsonValue"),
     )
     .option("--ttl <duration>", "time after which the value expires: 90s, 15m, 12h, 30d", ttl)
+    .addOption(expiresAtOption())
     .addOption(groupOption())
     .addOption(bookmarkOption());
   addClusterOptions(addConditionOptions(own, 0)).action(async (name, key, text, options) => {
     const { w, ttl, ifVersion, fence } = options;
     const given = { context: contextBytesFromText(options.context ?? "") };
     const bytes = text === "-" ? await inputOf(terminal) : encodeUtf8(text);
-    const value = encodeValue(bytes, options.jsonValue === true);
+    const value = encodeValue(
+      bytes,
+      options.jsonValue ?? (!options.textValue && isJsonScalar(bytes)),
+    );
     if (value.encoding === "utf8" && !options.textValue && isJsonDocument(bytes)) {
       const cure = "add --json-value, or --text-value if no index and no reader needs it as JSON";
       throw new CliError(
@@ -59,7 +64,7 @@ export function define(command: Command, terminal: Terminal): void {
         options.replace && keepsSiblings
           ? await bucket.get(key, readForWrite(asked(), bucket))
           : given;
-      const terms = { ...asked(), w, ttlMs: ttl, ifVersion, fence };
+      const terms = { ...asked(), w, ttlMs: ttl, expiresAtMs: options.expiresAt, ifVersion, fence };
       const written = await bucket.put(key, value, { context: basis.context }, terms);
       printWritten(terminal, options.json === true, "written", written);
       const values = keepsSiblings && !options.json ? await countValues(bucket, key) : 0;
@@ -101,10 +106,13 @@ export const help = (program: string): string => `
 In a bucket with siblings, a write without --context or --replace replaces nothing: if the key has a value, both are
 kept. In other buckets it replaces the value. In a linearizable one, --if-version takes the place of --context.
 
+A number such as 5 or -0.5, true and false are stored as JSON. Other values are stored as text, or as bytes.
+
 Examples:
   ${program} put carts alice milk
   ${program} put carts alice tea --replace
   ${program} put users 42 '{"name":"Ada"}' --json-value
+  ${program} put zips ada 10115 --text-value
   ${program} put photos cat - < cat.jpg
   ${program} put carts alice eggs --context CONTEXT --w 3
   ${program} put messages 0001 hello --group room-1

@@ -8,6 +8,7 @@ import { withBucket } from "../shared/connection/with-store.ts";
 import { ttl } from "../shared/input/ttl.ts";
 import { keyInWords } from "../shared/output/key-value-text.ts";
 import { print, printJson, type Terminal } from "../shared/output/terminal.ts";
+import { expiresAtOption } from "./expires-at-option.ts";
 
 export function define(command: Command, terminal: Terminal): void {
   const own = addWriteOptions(command)
@@ -18,11 +19,17 @@ export function define(command: Command, terminal: Terminal): void {
       "how long the value lives from now: 90s, 15m, 12h, 30d (default: the bucket's ttl)",
       ttl,
     )
+    .addOption(expiresAtOption())
     .addOption(groupOption())
     .addOption(bookmarkOption());
   addClusterOptions(own).action(async (name, key, options) => {
     const found = await withBucket(options, name, (bucket, asked) =>
-      bucket.touch(key, { ...asked(), w: options.w, ttlMs: options.ttl }),
+      bucket.touch(key, {
+        ...asked(),
+        w: options.w,
+        ttlMs: options.ttl,
+        expiresAtMs: options.expiresAt,
+      }),
     );
     if (options.json) printJson(terminal, { found });
     if (!found)

@@ -38,10 +38,10 @@ test("a put of the same time, a put with a basis and an update replace the value
 });
 
 test.each([
-  ["bytes", { encoding: "bytes" }, new Uint8Array([255])],
-  ["null", {}, null],
-] as const)("a put repairs a value that cannot be compared: %s", async (key, options, value) => {
-  await cluster.store.bucket<unknown>("readings", options).put(key, value, "unseen");
+  ["bytes", new Uint8Array([255])],
+  ["json", new TextEncoder().encode("null")],
+] as const)("a put repairs a value that cannot be compared: %s", async (key, bytes) => {
+  await cluster.store.rawBucket("readings").put(key, { bytes, encoding: key }, "unseen");
   await readings().put(key, { at: 1 });
   expect(await readings().get(key)).toMatchObject({ value: { at: 1 } });
 });

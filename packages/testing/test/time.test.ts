@@ -43,7 +43,7 @@ test.each([
     expect(await kinds()).toEqual(["value", "value", "value", "value"]);
     await cluster.advance(MINUTE + 1_000);
     expect(await kinds()).toEqual(["absent", "absent", "absent", "absent"]);
-    expect(await Array.fromAsync(names.keys())).toEqual([]);
+    expect((await names.keys().next()).done).toBe(true);
     await write(30 * DAY);
   }
 });

@@ -25,6 +25,8 @@ export const FEATURES: readonly Partial<SimulationOptions>[] = [
   { listings: true, deletes: true, ringChanges: true, operations: 150 },
   { listings: true, upgrades: true, operations: 150 },
   { upgrades: true },
+  { pages: true, deletes: true, ringChanges: true, operations: 150 },
+  { pages: true, regions: true, nodes: 3, operations: 100 },
   { transactions: true, ringChanges: true },
   { transactions: true, upgrades: true },
   { regions: true, nodes: 4, ringChanges: true, deletes: true },

@@ -82,6 +82,18 @@ test("an update and a put that is based on a read keep them in the other modes, 
     expect(await notes.get(key)).toHaveProperty("value", { ...KEPT, age: 3 });
 });
 
+test.each(["lww", "linearizable"])(
+  "a backfill of a bucket with mode %s keeps them",
+  async (mode) => {
+    const open = (more = {}) =>
+      cluster.store.bucket(`backfill-${mode}`, { mode: mode as "lww", ...more });
+    await open().put("k", STORED);
+    const old = open({ schema });
+    for await (const entry of old.entries()) await old.putMany([{ ...entry, value: CHANGED }]);
+    expect(await open().get("k")).toHaveProperty("value", KEPT);
+  },
+);
+
 test("the merge of fields keeps a field for which it has no merge", () => {
   const merge = fields<{ n: number; tags: string[] }>({ n: max(), tags: union() });
   const newer = { n: 1, tags: [], plan: "pro" };

@@ -11,6 +11,7 @@ import { lateCopies } from "./late-copies.ts";
 import { lifecycle } from "./lifecycle/lifecycle.ts";
 import { linearizable } from "./linearizable-clients.ts";
 import { listings } from "./listing-clients.ts";
+import { pages } from "./pages.ts";
 import { ranges } from "./range-clients.ts";
 import { sdk } from "./sdk-clients.ts";
 import { transactions } from "./transactions/transactions.ts";
@@ -41,6 +42,7 @@ export const WORKLOADS = {
   largeValues,
   crowds,
   lwwUpdates,
+  pages,
   listings,
 } as const;
 

@@ -26,6 +26,7 @@ import { isWritten } from "../../requests/commit.ts";
 import { countApart } from "../../requests/data-types/tallies.ts";
 import type { Answerable } from "../../requests/key-request.ts";
 import type { KeyFilter } from "../../requests/list-keys.ts";
+import { writeMany } from "../../requests/write-many.ts";
 import type { OperatorService } from "../operators/operator-service.ts";
 
 export interface ServingNode {
@@ -123,6 +124,12 @@ const OPERATIONS: OperationTable = {
     },
   },
   touch: ofKey("touch", () => "write"),
+  // Each write needs its own permission.
+  writeMany: {
+    ...KNOWN_USERS,
+    serve: (node, request, { answer: _, fail: __, ...call }) =>
+      writeMany(request, (kind, write) => serveOperation(node, kind, write, call)),
+  },
   commit: {
     need: ({ bucket, keys }) =>
       needOfKeys(keys.some(isWritten) ? "write" : "read", bucket, () => keys),

@@ -82,14 +82,16 @@ test("an update and a put that is based on a read keep them in the other modes, 
     expect(await notes.get(key)).toHaveProperty("value", { ...KEPT, age: 3 });
 });
 
-test.each(["lww", "linearizable"])(
+test.each(["lww", "siblings", "linearizable"])(
   "a backfill of a bucket with mode %s keeps them",
   async (mode) => {
     const open = (more = {}) =>
       cluster.store.bucket(`backfill-${mode}`, { mode: mode as "lww", ...more });
-    await open().put("k", STORED);
+    const based = (basis: object | "unseen"): object => (mode === "siblings" ? { basis } : {});
+    await open().putMany([{ key: "k", value: STORED, ...based("unseen") }]);
     const old = open({ schema });
-    for await (const entry of old.entries()) await old.putMany([{ ...entry, value: CHANGED }]);
+    for await (const entry of old.entries())
+      await old.putMany([{ ...entry, value: CHANGED, ...based(entry) }]);
     expect(await open().get("k")).toHaveProperty("value", KEPT);
   },
 );

@@ -192,10 +192,9 @@ export class MergedBucket<T, Queries = any> extends ReadableBucket<
    * Entries that were read fit, and keep their group and expiry.
    */
   putMany(entries: List<SettledPutEntry<T>>, options: PutManyOptions = {}): Promise<Written[]> {
-    const writer = this.#writer((key, { value, siblingsExpireAtMs: _, ...each }, source) => {
-      const basis = each.basis ?? (source?.context && { context: source.context });
-      return this.#replace(key, { value, basis }, this.#parts.gate.take("put", each), true);
-    });
+    const writer = this.#writer((key, { value, siblingsExpireAtMs: _, ...each }, _source, basis) =>
+      this.#replace(key, { value, basis }, this.#parts.gate.take("put", each), true),
+    );
     return writeMany(this.#parts, "putMany", entries, options, writer);
   }
 

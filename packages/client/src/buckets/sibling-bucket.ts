@@ -82,13 +82,19 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
     return rejecting(() => this.#put(ownKey(key, this.#parts.group), value, basis, options));
   }
 
-  #put(key: FullKey, value: T, basis: Basis, options: PutOptions): Promise<Written> {
+  #put(
+    key: FullKey,
+    value: T,
+    basis: Basis,
+    options: PutOptions,
+    seen: Basis = basis,
+  ): Promise<Written> {
     const { gate, codec, writes } = this.#parts;
     const taken = gate.take("put", options);
     gate.checkBasis("put", basis, taken);
     const write = beginWrite(this.#parts, key, taken, lastingBasis(basis));
     return writes.write(
-      write.withValue(codec.encodePut(value, key, write, codec.replacedBy(basis))),
+      write.withValue(codec.encodePut(value, key, write, codec.replacedBy(seen))),
     );
   }
 
@@ -130,10 +136,15 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
    * entry that was read fits if you add a `basis`. It keeps its group, siblings and expiries.
    */
   putMany(entries: List<PutEntry<T> | Copy<T>>, options: PutManyOptions = {}): Promise<Written[]> {
-    const write = async (key: FullKey, fields: Fields<T>): Promise<Written> => {
+    const write = async (
+      key: FullKey,
+      fields: Fields<T>,
+      _source: unknown,
+      seen: Seen,
+    ): Promise<Written> => {
       const { value, basis, context: _, siblings, siblingsExpireAtMs, ...each } = fields;
       const put = async (one: T, expiresAtMs = each.expiresAtMs): Promise<Written> =>
-        this.#put(key, one, basis, { ...each, expiresAtMs });
+        this.#put(key, one, basis, { ...each, expiresAtMs }, seen);
       if (value !== undefined || !siblings?.length) return put(value);
       if (each.operationId !== undefined && siblings.length > 1) {
         const why =

@@ -5,6 +5,7 @@ import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
 import type { WriteOptions } from "../options/call-options.ts";
 import { checkBound } from "../options/option-checks.ts";
 import type { OptionGate } from "../options/option-table.ts";
+import type { Seen } from "../result.ts";
 import { type CallLimits, waitInTime } from "../time/call-time.ts";
 import { type FullKey, type Key, keyOfEntry, showKey, textOfKey } from "../values/key.ts";
 import { snapshot } from "../values/snapshot.ts";
@@ -117,7 +118,13 @@ interface Taken extends KeyEntry {
 
 /** How one kind of bucket writes an entry. */
 export interface Writer<Fields, W> {
-  readonly write: (key: FullKey, fields: Fields, source: Source | undefined) => Promise<W>;
+  /** `seen` has the context of the entry or its basis as the caller gave it, because a codec knows no copy of it. */
+  readonly write: (
+    key: FullKey,
+    fields: Fields,
+    source: Source | undefined,
+    seen: Seen,
+  ) => Promise<W>;
   /** For writes that read their key first. */
   readonly receivedBytes?: QueuedCall<W>["receivedBytes"];
   /** Gives an entry its place among the writes of its key. Returns what to call instead of `begin`. */
@@ -159,8 +166,10 @@ export async function writeMany<Fields, W>(
       const { fields, source } = taken;
       entry = taken;
       const key = keyOfEntry(taken.key, taken.group, group);
+      const { basis, context } = given as Seen & { readonly basis?: Partial<Seen> };
+      const seen = { context: basis?.context ?? context };
       const paced = (): Promise<W> =>
-        queue.run(() => write(key, fields as Fields, source), {
+        queue.run(() => write(key, fields as Fields, source, seen), {
           sentBytes: bytesOfEntry(fields),
           receivedBytes,
           timeoutMs: fields.timeoutMs,

@@ -47,4 +47,6 @@ export const LEVEL_OF = {
   notedRefusals: 10,
   /** Each node that knows this level lists whole buckets. That need not wait until the level is in force. */
   listings: 10,
+  /** A value has entries in an index of which several fields lead into lists. */
+  severalLists: 10,
 } as const;

@@ -166,7 +166,7 @@ export async function writeMany<Fields, W>(
       const { fields, source } = taken;
       entry = taken;
       const key = keyOfEntry(taken.key, taken.group, group);
-      const { basis, context } = given as Seen & { readonly basis?: Partial<Seen> };
+      const { basis, context } = given as KeyEntry & Seen & { readonly basis?: Partial<Seen> };
       const seen = { context: basis?.context ?? context };
       const paced = (): Promise<W> =>
         queue.run(() => write(key, fields as Fields, source, seen), {

@@ -69,6 +69,9 @@ const listings =
     return async () => {
       await time("ReadableBucket.keys", drain(bucket.keys()));
       await time("ReadableBucket.entries", drain(bucket.entries()));
+      await time("ReadableBucket.groups", drain(bucket.groups()));
+      await bucket.count();
+      await bucket.size();
     };
   };
 
@@ -248,6 +251,7 @@ export const PROGRAMS: Readonly<Record<string, Program>> = {
       Promise.all([
         index.ready(),
         index.range({ limit: 2 }),
+        index.count(),
         time("BucketIndex.entries", drain(index.entries())),
       ]);
   },

@@ -53,6 +53,7 @@ async function readIndex(store: NodeStore, request: ReadIndex): Promise<ReadInde
   return create(ReadIndexResultSchema, {
     ...{ positions, rows, bound },
     tooManyAlike: scans.some(({ tooManyAlike }) => tooManyAlike),
+    unindexedRow: scans.find(({ unindexed }) => unindexed)?.unindexed,
     unbuilt: partitionsIf((why) => why === "building"),
     recovering: partitionsIf((why) => why !== "building"),
     entries: scans.reduce((sum, { size }) => sum + (size?.entries ?? 0), 0),

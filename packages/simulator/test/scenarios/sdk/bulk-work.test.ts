@@ -79,6 +79,13 @@ async function fillingLink<T>(bytes: number, work: Promise<T>, shareMin = 0.7): 
   return work;
 }
 
+/** Waits for work, and expects that it has ended long before these bytes could have crossed the link. */
+async function sparingLink<T>(bytes: number, work: Promise<T>): Promise<T> {
+  const [result, tookMs] = await timed(work);
+  expect(tookMs).toBeLessThan((100 * bytes) / THIN);
+  return result;
+}
+
 describe.each([100_000, LARGE])("values of %i bytes cross a thin link", (bytes) => {
   const keys = keysOf(Math.round((COUNT * LARGE) / bytes));
   const total = keys.length * bytes;
@@ -92,12 +99,12 @@ describe.each([100_000, LARGE])("values of %i bytes cross a thin link", (bytes) 
     );
   });
 
-  it("in a listing, and in clear", async () => {
+  it("in a listing, but not for its keys or for clear", async () => {
     const { near, far } = await begin();
     await done(filesOf(near).putMany(entriesOf(keys, bytes)));
     expect(await fillingLink(total, countOf(filesOf(far).entries()))).toBe(keys.length);
-    expect(await fillingLink(total, countOf(filesOf(far).keys()))).toBe(keys.length);
-    expect(await fillingLink(total, filesOf(far).clear())).toBe(keys.length);
+    expect(await sparingLink(total, countOf(filesOf(far).keys()))).toBe(keys.length);
+    expect(await sparingLink(total, filesOf(far).clear())).toBe(keys.length);
   });
 
   it("in a listing of many groups", async () => {
@@ -178,7 +185,7 @@ describe("large values that follow many small ones", () => {
     const { near, far } = await begin();
     await done(filesOf(near).putMany(entries));
     expect(await fillingLink(total, countOf(filesOf(far).entries()), 0.3)).toBe(1_060);
-    expect(await fillingLink(total, filesOf(far).clear(), 0.3)).toBe(1_060);
+    expect(await sparingLink(total, filesOf(far).clear())).toBe(1_060);
   });
 });
 

@@ -21,7 +21,7 @@ import { type KeyEntry, type List, type PutManyOptions, writeMany } from "../ran
 import type { Receipt } from "../result.ts";
 import { Atomic } from "../transactions/atomic.ts";
 import type { Commits } from "../transactions/commits.ts";
-import { makeJoinable } from "../transactions/members.ts";
+import { makeJoinable, replacedAt } from "../transactions/members.ts";
 import { Slips } from "../transactions/slips.ts";
 import type { Transaction, TransactOptions, Transactor } from "../transactions/transact.ts";
 import {
@@ -263,7 +263,8 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
   ): Promise<VersionedWrite> {
     const { bucket, linearizableKvClient: keys, codec, writes } = this.#parts;
     const write = keys.beginWrite(bucket, key, options);
-    return writes(write.withValue(content && codec.encodePut(content.value, write.key, write)));
+    const replaced = content && replacedAt(this.#parts, key, options.ifVersion, write);
+    return writes(write.withValue(content && codec.encodePut(content.value, key, write, replaced)));
   }
 
   /**
@@ -319,7 +320,7 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
       const decode = () => codec.decode(siblings[0]!);
       const before = siblings[0] && (await codec.inTime(shown(decode, read, bucket, ownKey), left));
       const running = slips.begin((used) => idOfKey(used) === name);
-      const work = () => codec.encodeChange(change(before), ownKey);
+      const work = () => codec.encodeChange(change(before), ownKey, siblings);
       const value = await queues.run(name, work, left(), running);
       const expiry = expiryAfter(siblings, taken);
       const terms = { fence: taken.fence, ifVersion: version, ...expiry };

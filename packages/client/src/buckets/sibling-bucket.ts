@@ -12,6 +12,7 @@ import {
 import type { Basis, Read, Seen, SiblingsRead, ValueRead, Written } from "../result.ts";
 import { waitInTime } from "../time/call-time.ts";
 import { type FullKey, groupBytes, type Key, ownKey } from "../values/key.ts";
+import type { Replaced } from "../values/value-codec.ts";
 import { lastingBasis } from "../writes/last-seen.ts";
 import { readKey } from "../writes/own-reads.ts";
 import { FUNCTION_TOO_SLOW } from "../writes/running-functions.ts";
@@ -81,12 +82,20 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
     return rejecting(() => this.#put(ownKey(key, this.#parts.group), value, basis, options));
   }
 
-  #put(key: FullKey, value: T, basis: Basis, options: PutOptions): Promise<Written> {
+  #put(
+    key: FullKey,
+    value: T,
+    basis: Basis,
+    options: PutOptions,
+    seen: Basis = basis,
+  ): Promise<Written> {
     const { gate, codec, writes } = this.#parts;
     const taken = gate.take("put", options);
     gate.checkBasis("put", basis, taken);
     const write = beginWrite(this.#parts, key, taken, lastingBasis(basis));
-    return writes.write(write.withValue(codec.encodePut(value, key, write)));
+    return writes.write(
+      write.withValue(codec.encodePut(value, key, write, codec.replacedBy(seen))),
+    );
   }
 
   /** Deletes what `seen` has seen. Other writes stay. */
@@ -113,8 +122,8 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
     const taken = gate.take("update", options);
     const own = ownKey(key, group);
     const limits = limitsOfChange(options, kvClient.sender.timeLeft(taken)());
-    const changed = (read: Read<T>) => {
-      const value = codec.encodeChange(change(read), own);
+    const changed = (read: Read<T>, replaced: Replaced) => {
+      const value = codec.encodeChange(change(read), own, replaced);
       return waitInTime(value, limits, kvClient.sender, FUNCTION_TOO_SLOW);
     };
     return operations.run({ bucket, key: own }, taken, (operation) =>
@@ -127,10 +136,15 @@ export class SiblingBucket<T, Queries = any> extends ReadableBucket<
    * entry that was read fits if you add a `basis`. It keeps its group, siblings and expiries.
    */
   putMany(entries: List<PutEntry<T> | Copy<T>>, options: PutManyOptions = {}): Promise<Written[]> {
-    const write = async (key: FullKey, fields: Fields<T>): Promise<Written> => {
+    const write = async (
+      key: FullKey,
+      fields: Fields<T>,
+      _source: unknown,
+      seen: Seen,
+    ): Promise<Written> => {
       const { value, basis, context: _, siblings, siblingsExpireAtMs, ...each } = fields;
       const put = async (one: T, expiresAtMs = each.expiresAtMs): Promise<Written> =>
-        this.#put(key, one, basis, { ...each, expiresAtMs });
+        this.#put(key, one, basis, { ...each, expiresAtMs }, seen);
       if (value !== undefined || !siblings?.length) return put(value);
       if (each.operationId !== undefined && siblings.length > 1) {
         const why =

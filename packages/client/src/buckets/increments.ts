@@ -3,12 +3,7 @@ import { LEVEL_OF } from "@coterie/core";
 import { POLICY } from "../attempts/attempts.ts";
 import type { Conditions } from "../attempts/operation.ts";
 import { CoterieError } from "../coterie-error.ts";
-import type { IncrementOptions } from "../options/call-options.ts";
-import { checkIncrement } from "../options/option-checks.ts";
-import type { FullKey } from "../values/key.ts";
-import { printedBriefly } from "../values/printed.ts";
-import type { WriteParts } from "../writes/write-steps.ts";
-import { receiptOf } from "./key-messages.ts";
+import { receiptOf } from "../messages/key-messages.ts";
 import {
   earlierConditions,
   type LinearizableKvClient,
@@ -16,8 +11,13 @@ import {
   OUTRUNS_MAX,
   outrun,
   type VersionedWrite,
-} from "./linearizable-kv-client.ts";
-import type { Write } from "./write.ts";
+} from "../messages/linearizable-kv-client.ts";
+import type { Write } from "../messages/write.ts";
+import type { IncrementOptions } from "../options/call-options.ts";
+import { checkIncrement } from "../options/option-checks.ts";
+import type { FullKey } from "../values/key.ts";
+import { printedBriefly } from "../values/printed.ts";
+import type { WriteParts } from "../writes/write-steps.ts";
 
 /** An increment that a majority of the key's replicas has on disk. */
 export interface Incremented extends VersionedWrite {

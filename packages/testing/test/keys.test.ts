@@ -68,7 +68,9 @@ test("an invalid range is refused with the name of the option", async () => {
   const notes = cluster.store.bucket("notes");
   await expect(all(notes.keys({ limit: 0 }))).rejects.toThrow(/^limit is 0/);
   await expect(all(notes.keys({ after: "" }))).rejects.toThrow("a key has 1 to 4096 bytes");
-  await expect(all(notes.keys({ prefix: 7 as never }))).rejects.toThrow("a prefix is text");
+  await expect(all(notes.keys({ prefix: 7 as never }))).rejects.toThrow(
+    '"prefix" is no key: a key is text',
+  );
 });
 
 test("a context goes through text, and the write that it comes back with replaces what was read", async () => {

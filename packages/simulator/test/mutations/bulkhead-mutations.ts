@@ -65,8 +65,8 @@ export const BULKHEAD_MUTATIONS: readonly Mutation[] = [
     ),
   ),
   mutationShownBy(
-    { file, title: "tombstones" },
-    "bulkheads: tombstones cost nothing",
+    { file, title: "expired values" },
+    "bulkheads: expired values cost nothing",
     edit("node/cluster/overload/answer-sizes.js", "page.lookedAt ?? 0", "page.entries.length"),
   ),
   mutationShownBy(

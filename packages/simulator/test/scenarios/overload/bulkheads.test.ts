@@ -104,13 +104,14 @@ it("nodes that forward to each other do not wait for each other", async () => {
   expect(await msOf(times(2_400, (i) => putAt(outsiderOf(i), "story", i)))).toBeLessThan(150);
 });
 
-it("a page costs as much as the tombstones that it passes over", async () => {
+it("a page costs as much as the expired values that it passes over", async () => {
   const emptyMs = await msOf(times(20, () => pageAt("n2", {})));
   await done(
     bucket("story")
       .group("g")
-      .deleteMany(Array.from({ length: 500 }, (_, i) => `k${i}`)),
+      .putMany(Array.from({ length: 500 }, (_, i) => ({ key: `k${i}`, value: i, ttlMs: 1 }))),
   );
+  await scenario.run(1_000);
   expect(await done(pageAt("n2", {}))).toMatchObject({ entries: [], lookedAt: 500 });
   // A node begins all of the empty pages at once, but only four of these.
   expect(await msOf(times(20, () => pageAt("n2", {})))).toBeGreaterThan(2 * emptyMs);

@@ -72,6 +72,7 @@ export { judgeFailure } from "./links/verdict.ts";
 export type { Election, ElectionOptions, Leadership } from "./locks/election.ts";
 export type { Lease, LeaseTerm } from "./locks/lease.ts";
 export type { Lock, LockHolder, LockOptions } from "./locks/lock.ts";
+export type { ManyOptions } from "./map-concurrently.ts";
 export { mapConcurrently } from "./map-concurrently.ts";
 export type { VersionedWrite } from "./messages/linearizable-kv-client.ts";
 export type {
@@ -109,7 +110,7 @@ export type {
   LiveGroup,
 } from "./ranges/key-range.ts";
 export type { LiveKey } from "./ranges/live-keys.ts";
-export { type FailedPut, ManyError, type ManyOptions } from "./ranges/many.ts";
+export { type FailedPut, ManyError } from "./ranges/many.ts";
 export type {
   AbsentRead,
   Basis,

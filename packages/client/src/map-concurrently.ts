@@ -65,3 +65,12 @@ async function comesBefore(item: Promise<unknown>, result: Promise<unknown>): Pr
   const ended = (): boolean => false;
   return isThere || Promise.race([come, result.then(ended, ended)]);
 }
+
+/** Options of calls for many keys. */
+export interface ManyOptions {
+  /**
+   * The highest number of calls at the same time. Fewer run if their values would fill the link. Default: 64 reads, or
+   * 64 to 500 writes, as many as the nodes answer promptly.
+   */
+  readonly concurrency?: number | undefined;
+}

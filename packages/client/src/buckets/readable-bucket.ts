@@ -10,6 +10,7 @@ import {
 import type { EnableFeedOptions, Feed, FeedOptions, FeedPage } from "../feed/feed.ts";
 import { BucketIndex, type IndexParts } from "../indexes/bucket-index.ts";
 import { mergeHasNoIndexes } from "../indexes/declared-indexes.ts";
+import type { ManyOptions } from "../map-concurrently.ts";
 import type { ReadOptions } from "../options/call-options.ts";
 import type { IndexQuery } from "../options/index-types.ts";
 import { checkIdentifier } from "../options/option-checks.ts";
@@ -24,7 +25,7 @@ import type {
   LiveGroup,
 } from "../ranges/key-range.ts";
 import { type LiveKey, liveEntries, liveGroups, liveKeys, sizeOf } from "../ranges/live-keys.ts";
-import { getMany, type ManyOptions } from "../ranges/many.ts";
+import { getMany } from "../ranges/many.ts";
 import type { KeyWithRead } from "../ranges/pages.ts";
 import type { CallLimits } from "../time/call-time.ts";
 import { fullKey, type Key, ownKey } from "../values/key.ts";

@@ -1,10 +1,10 @@
 import { encodeUtf8, isWellFormed } from "@coterie/core";
 import { CoterieError } from "../coterie-error.ts";
+import type { ManyOptions } from "../map-concurrently.ts";
 import type { KeyBounds } from "../messages/range-messages.ts";
 import type { CallOptions, ReadOptions, WriteOptions } from "../options/call-options.ts";
 import type { Key } from "../values/key.ts";
 import type { ListOptions } from "../values/shown.ts";
-import type { ManyOptions } from "./many.ts";
 
 /** Selects keys of a bucket or a group. `prefix`, `from` and `to` apply to the keys within each group. */
 export interface KeyRange extends KeyBounds {

@@ -1,7 +1,7 @@
 import { shareInstances } from "@coterie/core";
 import type { CallQueue, QueuedCall } from "../attempts/call-queue.ts";
 import { CoterieError } from "../coterie-error.ts";
-import { CONCURRENCY, mapConcurrently } from "../map-concurrently.ts";
+import { CONCURRENCY, type ManyOptions, mapConcurrently } from "../map-concurrently.ts";
 import type { WriteOptions } from "../options/call-options.ts";
 import { checkBound } from "../options/option-checks.ts";
 import type { OptionGate } from "../options/option-table.ts";
@@ -10,15 +10,6 @@ import { type CallLimits, waitInTime } from "../time/call-time.ts";
 import { type FullKey, type Key, keyOfEntry, showKey, textOfKey } from "../values/key.ts";
 import { snapshot } from "../values/snapshot.ts";
 import type { ScanParts } from "./pages.ts";
-
-/** Options of calls for many keys. */
-export interface ManyOptions {
-  /**
-   * The highest number of calls at the same time. Fewer run if their values would fill the link. Default: 64 reads, or
-   * 64 to 500 writes, as many as the nodes answer promptly.
-   */
-  readonly concurrency?: number | undefined;
-}
 
 /** Options of `putMany`. They hold for each entry that does not name its own. */
 export interface PutManyOptions

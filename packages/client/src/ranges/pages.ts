@@ -9,6 +9,7 @@ import { keyFieldsOf, NOTHING } from "../attempts/key-fields.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { Readiness } from "../definitions/bucket-guard.ts";
 import type { ClusterView } from "../links/cluster-view.ts";
+import type { ManyOptions } from "../map-concurrently.ts";
 import type { KvClient } from "../messages/kv-client.ts";
 import { type PageOptions, rangeFields } from "../messages/range-messages.ts";
 import { checkCallOptions } from "../options/option-checks.ts";
@@ -17,7 +18,6 @@ import { groupBytes, type LiveKey, namesOf } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
 import type { Operations } from "../writes/operations.ts";
 import { type KeyRange, prefixBytes } from "./key-range.ts";
-import type { ManyOptions } from "./many.ts";
 import { readMatches, whenBuilt } from "./matches.ts";
 import { isCursor } from "./range-cursor.ts";
 

@@ -7,9 +7,16 @@ import { checkBound } from "../options/option-checks.ts";
 import type { OptionGate } from "../options/option-table.ts";
 import type { Seen } from "../result.ts";
 import { type CallLimits, waitInTime } from "../time/call-time.ts";
-import { type FullKey, type Key, keyOfEntry, showKey, textOfKey } from "../values/key.ts";
+import {
+  type FullKey,
+  type Key,
+  keyOfEntry,
+  type LiveKey,
+  showKey,
+  textOfKey,
+} from "../values/key.ts";
 import { snapshot } from "../values/snapshot.ts";
-import type { ScanParts } from "./pages.ts";
+import { LISTED_BY_GROUP_OF, type ScanParts } from "./pages.ts";
 
 /** Options of `putMany`. They hold for each entry that does not name its own. */
 export interface PutManyOptions
@@ -131,7 +138,7 @@ export interface Writer<Fields, W> {
  * way of a single write. Those of a page begin together, and so share their frames and commits.
  */
 export async function writeMany<Fields, W>(
-  { gate, group, kvClient, newQueue }: ScanParts & { readonly gate: OptionGate },
+  { bucket, gate, group, kvClient, newQueue }: ScanParts & { readonly gate: OptionGate },
   call: "putMany" | "deleteMany",
   entries: List<Key | KeyEntry>,
   options: PutManyOptions,
@@ -156,6 +163,7 @@ export async function writeMany<Fields, W>(
       const taken = takeApart(snapshot(given, copies), call === "deleteMany", shared);
       const { fields, source } = taken;
       entry = taken;
+      if ((taken.group ?? group) === undefined) checkOutsideGroups(given, bucket, call);
       const key = keyOfEntry(taken.key, taken.group, group);
       const { basis, context } = given as KeyEntry & Seen & { readonly basis?: Partial<Seen> };
       const seen = { context: basis?.context ?? context };
@@ -206,6 +214,13 @@ export async function writeMany<Fields, W>(
   const ended = code === "CLOSED" ? "the store was closed" : "the call was aborted";
   const message = `${ended} before the end of the list, of which ${writes.length} writes were done`;
   throw new CoterieError(code, message, { cause });
+}
+
+/** Without its group, such an entry would hit another key of the same name. */
+function checkOutsideGroups(entry: Key | KeyEntry, bucket: string, call: string): void {
+  if (LISTED_BY_GROUP_OF.get((entry as LiveKey).keyBytes) !== bucket) return;
+  const message = `a group has listed this entry, which does not name it: call ${call} of that group, or pass \`key\` without \`keyBytes\` for the key outside all groups`;
+  throw new CoterieError("INVALID", message);
 }
 
 /** The items of a source, until `nextOf` gives up its wait for one. */

@@ -50,6 +50,9 @@ export interface Page {
   readonly count: KeyCount | undefined;
 }
 
+/** By their `keyBytes`, the bucket of the entries that a group has listed. They do not name their group. */
+export const LISTED_BY_GROUP_OF: WeakMap<Uint8Array, string> = new WeakMap();
+
 /** `next` is that of the page before. A watch passes its `sender`. */
 export async function readPage(
   parts: ScanParts,
@@ -74,7 +77,9 @@ export async function readPage(
     throw invalid("a group has no groups: call this on the bucket");
   const asked = { ...options, after: next ?? after };
   const page = await ready(asked, (left) => kvClient.getRange(bucket, group, left, sender));
-  return { ...page, entries: page.entries.map(({ key, read }) => ({ read, ...namesOf(key) })) };
+  const entries = page.entries.map(({ key, read }) => ({ read, ...namesOf(key) }));
+  for (const { keyBytes } of entries) LISTED_BY_GROUP_OF.set(keyBytes, bucket);
+  return { ...page, entries };
 }
 
 /** While the nodes order their stored keys, it waits as long as they get on. */

@@ -151,12 +151,34 @@ describe("deleteMany", () => {
         return (bucket as ReturnType<typeof exact>).putMany([{ key, group, value: 1, ...basis }]);
       };
       await done(Promise.all(NAMES.map(({ key, group }) => write(key, group))));
-      expect(await done<unknown>(bucket.deleteMany(bucket.group("g").keys()))).toHaveLength(1);
-      expect(await done(all(bucket.keys()))).toHaveLength(2);
+      const group = bucket.group("g");
+      expect(await done<unknown>(group.deleteMany(group.keys()))).toHaveLength(1);
+      expect((await done(all(bucket.keys()))).map((each) => each.group)).toEqual([undefined, "h"]);
       expect(await done<unknown>(bucket.deleteMany(bucket.keys()))).toHaveLength(2);
       expect(await done(all(bucket.keys()))).toEqual([]);
     },
   );
+
+  it("does not take an entry of a group for the key of its name outside the group", async () => {
+    await begin();
+    const bucket = BUCKETS["lww"]!();
+    const group = bucket.group("g");
+    await done(Promise.all([bucket.put("a", 1), group.put("a", 2)]));
+    const { entries } = await done(group.range());
+    const calls = [
+      () => bucket.deleteMany(group.keys()),
+      () => bucket.deleteMany(entries),
+      () => bucket.putMany(entries.map((entry) => ({ ...entry, value: 3 }))),
+    ];
+    for (const call of calls) {
+      const refusal = await done(call().catch((error) => error));
+      expect(refusal.code).toBe("INVALID");
+      expect(refusal.message).toMatch(/Many of that group/);
+    }
+    expect(await done(bucket.get("a"))).toMatchObject({ value: 1 });
+    await done(bucket.deleteMany(entries.map(({ key }) => ({ key }))));
+    expect(await done(all(bucket.entries()))).toMatchObject([{ key: "a", group: "g", value: 2 }]);
+  });
 
   it("leaves what was written after an entry was read", async () => {
     await begin();

@@ -59,7 +59,7 @@ export class StorageNode {
   readonly relay: Relay;
   /** The condition of this node, in numbers. */
   readonly monitoring: Monitoring;
-  readonly ringRegister: RingRegister;
+  readonly ringRegister: RingRegister & Pick<Core["ringRegister"], "renewAcceptors">;
   /** Asks the nodes how far a ring change has come. */
   readonly reportPoller: RingReportPoller;
   /** Sessions that SDKs opened to this node. */

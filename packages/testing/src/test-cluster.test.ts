@@ -22,3 +22,11 @@ test("a cluster of one node takes writes that say nothing of copies", async () =
     ["raw", 1, 1, 1],
   ]);
 });
+
+test("a new cluster bears the loss of its first node at once", async () => {
+  await using cluster = await testCluster({ nodes: 3 });
+  cluster.crash("a");
+  const seats = cluster.store.bucket<number>("seats", { mode: "linearizable" });
+  await seats.put("free", 1);
+  expect(await seats.get("free")).toMatchObject({ value: 1 });
+});

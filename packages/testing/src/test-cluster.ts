@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { openStore, type Store, type StoreOptions } from "@coterie/client/core";
-import { type NodeId, systemClock, systemTimers } from "@coterie/core";
+import { type NodeId, sleep, systemClock, systemTimers } from "@coterie/core";
 import type { Beginning } from "@coterie/node";
 import type { Dialer } from "@coterie/peer-session";
 import { MemoryNetwork } from "@coterie/peer-session/testing";
@@ -75,7 +75,13 @@ export class TestCluster implements AsyncDisposable {
 
   /** Starts all nodes. `testCluster` has done this already. */
   async open(): Promise<void> {
-    for (const node of this.#nodes.values()) await node.start();
+    const nodes = [...this.#nodes.values()];
+    for (const node of nodes) await node.start();
+    // The owners get their votes on the ring after they have started. Until then, the first one is the whole majority.
+    while (!nodes.every((node) => node.knowsVoters(nodes.length))) {
+      await nodes[0]!.giveVotes();
+      await sleep(systemTimers, 1);
+    }
     this.#store = await this.#open(this.nodes, "test");
   }
 

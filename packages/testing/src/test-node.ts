@@ -51,6 +51,17 @@ export class TestNode {
     return this.#process !== undefined;
   }
 
+  /** Whether this node knows that so many owners vote on the ring, and no earlier set of them does. */
+  knowsVoters(count: number): boolean {
+    return this.#node?.register?.membership.sets.every((set) => set.length === count) ?? false;
+  }
+
+  /** Gives the owners that have started their votes on the ring now, and not in the node's next pass. */
+  async giveVotes(): Promise<void> {
+    const node = this.#node!;
+    await node.ringRegister.renewAcceptors(node.register!.value);
+  }
+
   /** Starts a process on the disk as it is. Resolves when it serves. */
   async start(): Promise<void> {
     const { clock } = this.#time;

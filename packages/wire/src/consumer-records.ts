@@ -30,13 +30,13 @@ export interface ConsumerPosition {
   /** A restore brings positions to a cluster that does not know their cursors. The consumer then begins again. */
   readonly clusterId: string;
   readonly cursor: string;
-  /**
-   * Until the existing keys are handled: the last one that is, and when the listing began. Release 0.9.0 lists in
-   * another order, and has other names for that key. So each release begins a listing of the other one again.
-   */
+  /** Until the existing keys are handled: the last one that is, and when the listing began. */
   readonly listing?: {
     readonly lastKey?: string | undefined;
     readonly lastGroup?: string | undefined;
+    /** The last key that a release up to 0.9.0 has handled, in the order of tokens. */
+    readonly after?: string | undefined;
+    readonly afterGroup?: string | undefined;
     readonly sinceMs?: number | undefined;
     readonly task?: ConsumerTask | undefined;
   };

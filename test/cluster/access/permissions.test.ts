@@ -123,14 +123,6 @@ test("each write of a WriteMany needs its own permission", async () => {
   expect((await reader.rawBucket("bank").get(key)).siblings).toHaveLength(1);
 });
 
-test("a user who may only write can put and delete lists of linearizable keys", async () => {
-  await using writer = await sessionOf("writer");
-  const bank = writer.bucket("bank", { mode: "linearizable" }).group("listed");
-  const entries = Array.from({ length: 100 }, (_, i) => ({ key: `${i}`, value: i }));
-  expect(await bank.putMany(entries)).toHaveLength(100);
-  expect(await bank.deleteMany(entries)).toHaveLength(100);
-});
-
 test("a reader is told what a consumer and a new index need, and goes on reading", async () => {
   const warnings: string[] = [];
   const onWarning = (sentence: string): void => void warnings.push(sentence);
@@ -400,6 +392,15 @@ test("top shows keys as text, and only to a user who may read their bucket", asy
   );
   expect(hidden).toContain("that you may not read");
   expect(hidden).not.toMatch(/secret|carts/);
+});
+
+// After the test of `top`, which would no longer count single writes beside so many.
+test("a user who may only write can put and delete lists of linearizable keys", async () => {
+  await using writer = await sessionOf("writer");
+  const bank = writer.bucket("bank", { mode: "linearizable" }).group("listed");
+  const entries = Array.from({ length: 100 }, (_, i) => ({ key: `${i}`, value: i }));
+  expect(await bank.putMany(entries)).toHaveLength(100);
+  expect(await bank.deleteMany(entries)).toHaveLength(100);
 });
 
 test("who may use only one bucket imports the newest change of DynamoDB into it, and hears of the limit", async () => {

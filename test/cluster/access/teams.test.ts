@@ -208,8 +208,7 @@ test.skipIf(withoutRelease !== undefined)(
       };
       await orders.consume("billing", handle, { signal: stop.signal });
     }
-    // The last release stopped among the existing keys, which it lists in another order. So they begin again.
-    expect(handled).toEqual(["1", "1", "2"]);
+    expect(handled).toEqual(["1", "2"]);
     const names = await succeed("admin", "keys", "locks", "--prefix", "consumer/orders/billing");
     expect(names.match(/:place$/gm)).toHaveLength(1);
   },

@@ -39,6 +39,7 @@ import {
   type FeedEntry,
   type LargeChange,
 } from "./feed.ts";
+import { isHandledInTokenOrder } from "./handled-in-token-order.ts";
 import {
   KEYS_PER_SAVE,
   keyOfSaved,
@@ -298,17 +299,20 @@ export class Consumer<R> {
     const [after, afterGroup] = [listing?.lastKey, listing?.lastGroup].map((hex) =>
       hex === undefined ? undefined : fromHex(hex),
     );
+    const earlier = { after: listing?.after, afterGroup: listing?.afterGroup };
     const sinceMs = listing?.sinceMs ?? this.#nowMs;
     await view.refresh();
     const options = { after, afterGroup, prefix: this.#options.prefix, ...this.#freshRead(tenure) };
     let handled = 0;
     for await (const { read, keyBytes, groupBytes } of liveEntries(this.#parts, options)) {
+      if (isHandledInTokenOrder(this.#parts, earlier, keyBytes, groupBytes)) continue;
       const inGroup = groupBytes ?? group;
       await this.#handle(
         { key: inGroup ? new KeyInGroup(inGroup, keyBytes) : keyBytes, read },
         tenure,
       );
       const last = {
+        ...earlier,
         lastKey: toHex(keyBytes),
         lastGroup: groupBytes && toHex(groupBytes),
         sinceMs,

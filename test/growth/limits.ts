@@ -40,7 +40,18 @@ export const ALLOWED: readonly Allowance[] = [
   },
   // These stop growing. A value names the last 64 repeated writes of its key, with 16 bytes each.
   { what: "a repeated write a day", figures: /^disk: bucket carts$/, perDay: ROWS * 16 },
-  { what: "one in four days", figures: /^disk: bucket (beats|profiles)$/, perDay: ROWS * 4 },
+  {
+    what: "one in three days",
+    figures: /^disk: bucket (beats|profiles)$/,
+    perDay: (ROWS * 16) / 3,
+  },
+  // Each day adds one, and three nodes call it in each of a day's three intervals.
+  { what: "calls to the last 32 former owners", figures: /^count: dials of nodes$/, perDay: 3 * 3 },
+  {
+    what: "the fixed parts of a bucket, which another field may reach first",
+    figures: /^heap: LinearizableBucket\.#scope /,
+    max: 8_192,
+  },
   {
     what: "the last 256 drops",
     figures: /^heap: BucketCatalog\.#recentDrops /,

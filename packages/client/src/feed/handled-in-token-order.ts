@@ -13,8 +13,8 @@ export function isHandledInTokenOrder(
   key: Uint8Array,
   group: Uint8Array | undefined,
 ): boolean {
-  if (after === undefined) return false;
-  const last = fromHex(after);
+  const last = after === undefined ? undefined : fromHex(after);
+  if (last === undefined) return false;
   if (ofConsumer !== undefined) return compareBytes(key, last) <= 0;
   const lastGroup = afterGroup === undefined ? undefined : fromHex(afterGroup);
   const order =

@@ -208,7 +208,8 @@ test.skipIf(withoutRelease !== undefined)(
       };
       await orders.consume("billing", handle, { signal: stop.signal });
     }
-    expect(handled).toEqual(["1", "2"]);
+    // The key whose handler has aborted the consumer comes again.
+    expect(handled).toEqual(["1", "1", "2"]);
     const names = await succeed("admin", "keys", "locks", "--prefix", "consumer/orders/billing");
     expect(names.match(/:place$/gm)).toHaveLength(1);
   },

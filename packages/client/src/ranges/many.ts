@@ -287,7 +287,7 @@ function takeApart(
   const entry = isKey(item) || typeof item !== "object" || item === null ? { key: item } : item;
   const { key, group, keyBytes, groupBytes, ...fields } = entry as KeyEntry &
     Record<string, unknown>;
-  const isRead = keyBytes !== undefined || "kind" in fields;
+  const isRead = keyBytes !== undefined || "kind" in fields || "receipt" in fields;
   const source = { context: fields["context"], version: fields["version"] } as Source;
   // With the id of the write that has returned it, the entry would only repeat that write.
   if (fields["kind"] === "written") fields["operationId"] = fields["effect"] = undefined;

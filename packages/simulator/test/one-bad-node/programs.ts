@@ -70,8 +70,8 @@ const listings =
       await time("ReadableBucket.keys", drain(bucket.keys()));
       await time("ReadableBucket.entries", drain(bucket.entries()));
       await time("ReadableBucket.groups", drain(bucket.groups()));
-      await bucket.count();
-      await bucket.size();
+      await time("ReadableBucket.count", bucket.count());
+      await time("ReadableBucket.size", bucket.size());
     };
   };
 

@@ -125,9 +125,9 @@ describe("while one node of each cell is down", () => {
         scenario.world.network.delay(`${id}/clients`, "app", 20);
       const beganMs = scenario.world.time.monotonicMs();
       const listing = list();
-      // The first pages are under way.
-      await scenario.run(30);
-      expect(listed.length).toBeLessThan(KEYS.length);
+      // The first page is under way.
+      await scenario.run(1);
+      expect(listed).toEqual([]);
       scenario.crash(...dying);
       await done(listing);
       expect(listed.sort()).toEqual(KEYS);

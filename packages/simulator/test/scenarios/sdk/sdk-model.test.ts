@@ -252,8 +252,11 @@ class Run {
     const copy = this.#open(this.#app, `copy-${++this.#count}`);
     if (!copy.putMany) return;
     const entries: object[] = [];
-    for await (const entry of this.#bucket.entries()) entries.push({ ...entry, basis: "unseen" });
-    await copy.putMany(this.#kind === "siblings" ? entries : this.#bucket.entries());
+    const added = { siblings: { basis: "unseen" }, linearizable: { ifVersion: 0 } }[
+      this.#kind as string
+    ];
+    for await (const entry of this.#bucket.entries()) entries.push({ ...entry, ...added });
+    await copy.putMany(added ? entries : this.#bucket.entries());
     await this.#check("get", copy);
   }
 

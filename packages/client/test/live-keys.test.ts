@@ -139,7 +139,7 @@ test("a listing passes over nodes of the last release, which do not know the cal
 test("a listing waits beyond its timeout while the nodes get on with ordering their keys, and no longer", async () => {
   for (const [sharePerCall, outcome] of [
     [0.05, { result: ["a"] }],
-    [0, { error: { code: "UNAVAILABLE" } }],
+    [0, { result: { code: "UNAVAILABLE" } }],
   ] as const) {
     let builtShare = 0;
     for (const id of ["a", "b", "c"]) {

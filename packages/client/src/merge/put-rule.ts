@@ -1,4 +1,4 @@
-import type { MergeFunction } from "../core.ts";
+import type { MergeFunction } from "../options/bucket-options.ts";
 
 /** What a key has after a put. It returns one of its arguments if it takes that one whole. */
 export type PutRule<T> = (stored: T, written: T) => T;

@@ -1,4 +1,4 @@
-import type { MergeFunction } from "../options/bucket-options.ts";
+type Merge<T> = (a: T, b: T) => T;
 
 /** What a key has after a put. It returns one of its arguments if it takes that one whole. */
 export type PutRule<T> = (stored: T, written: T) => T;
@@ -10,13 +10,10 @@ const PUT_RULE = Symbol.for("coterie.putRule");
  * A put usually replaces what the key has. But a merge that promises the greatest value must hold in any order of the
  * puts, and not only if they happen to be concurrent. Such a merge has a rule.
  */
-export function withPutRule<T>(
-  merge: MergeFunction<T>,
-  rule: PutRule<T> | undefined,
-): MergeFunction<T> {
+export function withPutRule<T>(merge: Merge<T>, rule: PutRule<T> | undefined): Merge<T> {
   return Object.assign(merge, { [PUT_RULE]: rule });
 }
 
-export function putRuleOf<T>(merge: MergeFunction<T>): PutRule<T> | undefined {
+export function putRuleOf<T>(merge: Merge<T>): PutRule<T> | undefined {
   return (merge as { [PUT_RULE]?: PutRule<T> })[PUT_RULE];
 }

@@ -1,22 +1,9 @@
 import { CoterieError } from "../coterie-error.ts";
 import { putRuleOf } from "../merge/put-rule.ts";
-import type { Write } from "../messages/write.ts";
 import type { MergeFunction } from "../options/bucket-options.ts";
-import type { RawSibling, RawValue } from "../values/raw-value.ts";
 import type { ValueCodec } from "../values/value-codec.ts";
 import { expiryAfter } from "./updates.ts";
-
-/** What a put writes in place of its own value. */
-export interface Winner {
-  readonly value: RawValue;
-  readonly terms: Pick<Write["options"], "ttlMs" | "expiresAtMs">;
-}
-
-/** Returns undefined if the put replaces these siblings with its own value. */
-export type WinnerOf = (
-  write: Write,
-  siblings: readonly RawSibling[],
-) => Promise<Winner | undefined>;
+import type { WinnerOf } from "./write-steps.ts";
 
 /**
  * For a merge with a rule for puts. A stored value that wins is written again with its expiry, so that it is on as many

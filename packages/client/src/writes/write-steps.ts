@@ -10,11 +10,23 @@ import type { LinearizableKvClient, VersionedWrite } from "../messages/lineariza
 import { type AnyWriteOptions, type Updated, Write } from "../messages/write.ts";
 import type { Basis } from "../result.ts";
 import type { FullKey } from "../values/key.ts";
-import type { Winner, WinnerOf } from "./kept-winner.ts";
+import type { RawSibling, RawValue } from "../values/raw-value.ts";
 import { lastingBasis } from "./last-seen.ts";
 import type { Operations } from "./operations.ts";
 import { type ReadParts, readToReplace } from "./own-reads.ts";
 import type { WriteOrder } from "./write-order.ts";
+
+/** What a put writes in place of its own value. */
+interface Winner {
+  readonly value: RawValue;
+  readonly terms: Pick<Write["options"], "ttlMs" | "expiresAtMs">;
+}
+
+/** Returns undefined if the put replaces these siblings with its own value. */
+export type WinnerOf = (
+  write: Write,
+  siblings: readonly RawSibling[],
+) => Promise<Winner | undefined>;
 
 export interface WriteParts extends ReadParts {
   readonly operations: Operations;

@@ -286,13 +286,13 @@ describe("a write in doubt, repeated as its error says, counts once", () => {
   });
 
   it("an entry of putMany that has siblings is written again on a read", async () => {
-    const bucket = notes();
-    for (const value of [1, 2]) await done(bucket.group("g").put("k", value, "unseen"));
-    const entry = (await done(bucket.group("g").range())).entries[0]!;
+    const [source, copy] = [notes().group("source"), notes().group("copy")];
+    for (const value of [1, 2]) await done(source.put("k", value, "unseen"));
+    const entry = (await done(source.range())).entries[0]!;
     hold();
-    await inDoubt(bucket.putMany([{ ...entry, basis: "unseen" }]), "with that read as its basis");
-    await done(bucket.putMany([{ ...entry, basis: await done(bucket.get("k")) }]));
-    expect(await done(bucket.get("k"))).toMatchObject({ siblings: { length: 2 } });
+    await inDoubt(copy.putMany([{ ...entry, basis: "unseen" }]), "with that read as its basis");
+    await done(copy.putMany([{ ...entry, basis: await done(copy.get("k")) }]));
+    expect(await done(copy.get("k"))).toMatchObject({ siblings: { length: 2 } });
   });
 
   it.each([

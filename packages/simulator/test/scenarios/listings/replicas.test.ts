@@ -4,6 +4,7 @@ import type { AnySpace, OrderedTransaction } from "@coterie/shard-engine";
 import { afterEach, describe, expect, it } from "vitest";
 import { orError } from "../../../src/clients/single-writes.ts";
 import type { Message } from "../../../src/recording/messages.ts";
+import type { ScenarioOptions } from "../../../src/scenario/scenario.ts";
 import { ListedBucket, type Mode } from "./listed-bucket.ts";
 
 let listed: ListedBucket;
@@ -11,7 +12,7 @@ let messages: Message[];
 let holds: (message: Message) => boolean;
 afterEach(() => listed.scenario.close());
 
-async function begin(mode: Mode, nodes = 3): Promise<void> {
+async function begin(mode: Mode, nodes = 3, options: ScenarioOptions = {}): Promise<void> {
   messages = [];
   holds = () => false;
   const onMessage = (message: Message) => {
@@ -19,7 +20,7 @@ async function begin(mode: Mode, nodes = 3): Promise<void> {
     if (holds(message)) message.carrier.hold();
   };
   // Without hints, a replica that was down stays behind.
-  listed = await ListedBucket.begin(mode, { nodes, hintBytesMax: 1, onMessage });
+  listed = await ListedBucket.begin(mode, { nodes, hintBytesMax: 1, onMessage, ...options });
 }
 
 /** The calls between nodes that a job causes. */
@@ -30,6 +31,15 @@ async function costOf(job: () => Promise<unknown>) {
   const calls = (...kinds: string[]) =>
     messages.filter(({ kind, isReply }) => !isReply && kinds.includes(kind)).length;
   return { gets: calls("read", "linearizableKey", "get") };
+}
+
+/** The bytes of all messages that a job causes. */
+async function bytesOf(job: () => Promise<unknown>) {
+  await costOf(job);
+  return [...new Set(messages.map(({ carrier }) => carrier))].reduce(
+    (sum, { frame }) => sum + serialize(frame).length,
+    0,
+  );
 }
 
 describe.each(["siblings", "lww", "linearizable"] as const)("in a %s bucket", (mode) => {
@@ -65,7 +75,10 @@ describe.each(["siblings", "lww", "linearizable"] as const)("in a %s bucket", (m
     const old = await listed.fill(30, "a");
     await listed.fill(3, "k", "emptied");
     await listed.fill(3, "k", "thinned");
+    await listed.fill(3, "k", "lagging");
     scenario.crash("n3");
+    await listed.fill(2, "l", "lagging");
+    await listed.done(listed.delete("k001", "lagging"));
     const added = await listed.fill(30, "b");
     for (const key of old.slice(0, 25)) await listed.done(listed.delete(key));
     await listed.done(listed.raw.group("emptied").clear());
@@ -74,8 +87,13 @@ describe.each(["siblings", "lww", "linearizable"] as const)("in a %s bucket", (m
     await scenario.start("n3");
     await scenario.start("n2");
     await scenario.run(3_000);
-    expect(await listed.all(listed.raw.groups())).toMatchObject([{ group: "thinned" }]);
-    const wanted = [...old.slice(25), ...added, "thinned/k002"];
+    expect(await listed.done(listed.raw.group("lagging").count())).toBe(4);
+    expect(await listed.all(listed.raw.groups())).toMatchObject([
+      { group: "lagging" },
+      { group: "thinned" },
+    ]);
+    const lagging = ["k000", "k002", "l000", "l001"].map((key) => `lagging/${key}`);
+    const wanted = [...old.slice(25), ...added, ...lagging, "thinned/k002"];
     const paged: string[] = [];
     let cursor: string | undefined;
     do {
@@ -112,6 +130,33 @@ describe.each(["siblings", "lww", "linearizable"] as const)("in a %s bucket", (m
     expect((await costOf(list)).gets).toBe(0);
   });
 
+  it("a listing asks another owner if one does not answer", async () => {
+    await begin(mode, 5);
+    const keys = await listed.fill(40);
+    for (const { id } of listed.scenario.cluster.nodes) {
+      holds = ({ kind, to, isReply }) => kind === "readIndex" && to === id && !isReply;
+      expect(await listed.names()).toEqual(keys);
+    }
+  });
+
+  it("a cursor outlasts a ring change, and listings are whole in each of its phases", async () => {
+    await begin(mode, 6, { owners: 3 });
+    const { scenario } = listed;
+    const keys = await listed.fill(60);
+    const { next: cursor } = await listed.done(listed.raw.range({ limit: 20 }));
+    const nodes = ["n4", "n5", "n6"].map((id) => ({ id, weight: 1, zone: "" }));
+    await scenario.changeRing("n1", { kind: "join", nodes });
+    const phases = new Set<string>();
+    do {
+      phases.add(scenario.cluster.ring.record.phase);
+      expect(await listed.names()).toEqual(keys);
+      await scenario.run(50);
+    } while (scenario.cluster.ring.record.phase !== "stable");
+    expect([...phases]).toEqual(["joining", "switched"]);
+    const rest = await listed.done(listed.raw.range({ cursor }));
+    expect(rest.entries.map(({ key }) => key)).toEqual(keys.slice(20));
+  });
+
   it("a listing fails, and does not come out short, while a partition lacks its quorum", async () => {
     await begin(mode, 5);
     await listed.fill(40);
@@ -121,19 +166,32 @@ describe.each(["siblings", "lww", "linearizable"] as const)("in a %s bucket", (m
   });
 });
 
+it("a strict listing asks as many replicas as a strict get", async () => {
+  await begin("lww");
+  const quick = listed.store.bucket("quick", { mode: "lww", definition: { r: 1 } });
+  await listed.done(quick.put("k", 1, { w: 3 }));
+  for (const strict of [false, true]) expect(await listed.done(quick.count({ strict }))).toBe(1);
+  expect(listed.pages.map(({ receipt }) => receipt!.primaries)).toEqual([1, 2]);
+});
+
 it("a listing of keys brings no values from any node", async () => {
   await begin("lww", 5);
   for (let i = 0; i < 20; i++)
     await listed.done(listed.put(`k${i}`, undefined, "x".repeat(50_000)));
-  const bytesOf = async (job: () => Promise<unknown>) => {
-    await costOf(job);
-    return [...new Set(messages.map(({ carrier }) => carrier))].reduce(
-      (sum, { frame }) => sum + serialize(frame).length,
-      0,
-    );
-  };
   expect(await bytesOf(() => listed.names())).toBeLessThan(200_000);
   expect(await bytesOf(() => listed.all(listed.raw.entries()))).toBeGreaterThan(1_000_000);
+});
+
+it("a caller that stops early has not paid for the whole bucket, and a small bucket takes one call", async () => {
+  await begin("lww");
+  await listed.fill(450);
+  await listed.fill(5, "k", "small");
+  await costOf(async () => expect(await listed.names({ limit: 3 })).toHaveLength(3));
+  expect(listed.pages.map(({ lookedAt }) => lookedAt)).toEqual([3]);
+  await costOf(() => listed.done(listed.raw.entries()[Symbol.asyncIterator]().next()));
+  expect(listed.pages.map(({ lookedAt }) => lookedAt)).toEqual([100]);
+  await costOf(async () => expect(await listed.names({ groupPrefix: "s" })).toHaveLength(5));
+  expect(listed.pages).toHaveLength(1);
 });
 
 it("a linearizable key whose delete only one replica has accepted does not go and come back", async () => {
@@ -147,10 +205,14 @@ it("a linearizable key whose delete only one replica has accepted does not go an
   scenario.crash(third);
   await scenario.run(3_000);
   await listed.done(listed.put("k"));
-  holds = ({ phase, isReply }) => phase === "accept" && !isReply;
+  // Nothing arrives after the first proposal. Otherwise the other node would propose the delete, too.
+  let leader = "";
+  holds = ({ phase, isReply, from }) => {
+    if (phase === "accept" && !isReply) leader ||= from;
+    return leader !== "";
+  };
   const deleted = store.bucket("b", { mode: "linearizable" }).delete("k", { timeoutMs: 500 });
   expect(await listed.done(orError(deleted))).toMatchObject({ inDoubt: true });
-  const leader = messages.findLast(holds)!.from === first ? first : second;
   const other = leader === first ? second : first;
   scenario.crash(first, second);
   holds = () => false;

@@ -18,6 +18,7 @@ export {
   readableState as readableLinearizableState,
 } from "./linearizable/state-codec.ts";
 export { groupsOf, inRegions } from "./quorum-tally.ts";
+export { UNREAD } from "./range/compare-answers.ts";
 export type { Found, Wanted } from "./read/wider-read.ts";
 export { receiptOf } from "./receipt.ts";
 export { type Listener, listenTo } from "./replica-calls.ts";

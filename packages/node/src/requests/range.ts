@@ -1,7 +1,8 @@
 import type { RowKey } from "@coterie/core";
+import { UNREAD } from "@coterie/quorum/internal";
 import { contextOwnerOf, PAGE_BYTES_MAX, rowInGroup } from "@coterie/shard-engine";
 import { hasLiveValue, type Mode } from "@coterie/versions";
-import { create, type RangeEntry, RangeEntrySchema, ReceiptSchema } from "@coterie/wire";
+import { create, type RangeEntry, ReceiptSchema } from "@coterie/wire";
 import { expiryUnsure } from "../local/wire/failure.ts";
 import { counted, PAGE_ENTRIES, rangeOf, whyInvalidRange } from "../local/wire/range.ts";
 import { consistencyOf, KEY_BYTES_MAX } from "../local/wire/request-checks.ts";
@@ -15,7 +16,6 @@ import { readOf } from "./read-answer.ts";
 
 const NOTHING = new Uint8Array(0);
 const NO_RECEIPT = create(ReceiptSchema);
-const NO_ENTRY = create(RangeEntrySchema);
 
 /** Reads one page of the keys of a group. */
 export const range: KeyOperation<"getRange"> = {
@@ -29,6 +29,8 @@ export const range: KeyOperation<"getRange"> = {
     const nowMs = rows.time.earliestMs;
     const untilMs = rows.time.unsureUntilMs(nowMs);
     let isUnsure = false;
+    // A count needs no context, which is most of the work.
+    const isCount = request.countOnly && request.keysOnly && bucket.mode !== "types";
     const asked = {
       rowKey,
       bucket,
@@ -37,12 +39,12 @@ export const range: KeyOperation<"getRange"> = {
       consistency: consistencyOf(request.r, request),
       range: rangeOf(request),
       limit: request.limit ?? PAGE_ENTRIES.usual,
+      keysSuffice: isCount && untilMs <= nowMs,
       replicas: rows.replicas,
       entryOf: (key: Uint8Array, versions: Uint8Array) => {
         isUnsure ||= isExpiryUnsure(versions, nowMs, untilMs);
-        // A count needs no context, which is most of the work.
-        if (request.countOnly && request.keysOnly && bucket.mode !== "types")
-          return hasLiveValue(versions, nowMs) ? { ...NO_ENTRY, key } : undefined;
+        if (isCount)
+          return versions === UNREAD || hasLiveValue(versions, nowMs) ? countedKey(key) : undefined;
         return rangeEntryOf(
           key,
           rowInGroup(rowKey, key),
@@ -65,6 +67,16 @@ export const range: KeyOperation<"getRange"> = {
 
   linearizable: (request, key, keys) => keys.range(request, key),
 };
+
+function countedKey(key: Uint8Array): RangeEntry {
+  return {
+    $typeName: "coterie.v1.RangeEntry",
+    key,
+    siblings: [],
+    context: NOTHING,
+    tooLarge: false,
+  };
+}
 
 /** What a get would answer for this version set, as an entry of a page. Undefined if the key has no value. */
 export function rangeEntryOf(

@@ -8,6 +8,9 @@ export interface FoundKey {
   versions: Uint8Array | undefined;
 }
 
+/** Stands for a live version set that nobody has asked for. */
+export const UNREAD: Uint8Array = new Uint8Array(0);
+
 /** What one step has covered. */
 interface Covered {
   /** In the order of the read. */
@@ -17,7 +20,13 @@ interface Covered {
 }
 
 /** Compares the answers of one step, up to the nearest of their bounds. Pure. */
-export function compareAnswers(answers: readonly RangeRows[], reverse: boolean): Covered {
+export function compareAnswers(
+  answers: readonly RangeRows[],
+  reverse: boolean,
+  keysSuffice = false,
+): Covered {
+  const rowsOf = (answer: RangeRows): AnsweredRow[] =>
+    answeredRows(answer, keysSuffice ? UNREAD : undefined);
   const order = reverse ? (a: Uint8Array, b: Uint8Array) => compareBytes(b, a) : compareBytes;
   const bounds = answers.map(({ bound }) => bound).filter((bound) => bound !== undefined);
   const bound = bounds.sort(order).at(0);
@@ -48,7 +57,7 @@ interface AnsweredRow extends FoundKey {
   readonly causality: Uint8Array;
 }
 
-function rowsOf(answer: RangeRows): AnsweredRow[] {
+function answeredRows(answer: RangeRows, unsent: Uint8Array | undefined): AnsweredRow[] {
   const index = new ByteReader(answer.index);
   const sets = new ByteReader(answer.versions);
   const rows: AnsweredRow[] = [];
@@ -57,7 +66,7 @@ function rowsOf(answer: RangeRows): AnsweredRow[] {
     rows.push({
       key: index.block(),
       causality: index.block(),
-      versions: set?.length ? set : undefined,
+      versions: set?.length ? set : unsent,
     });
   }
   return rows;

@@ -28,6 +28,8 @@ interface RangeReplicas {
 /** What all steps of a page have in common. `rowKey` and `nowMs` are as in `RangeQuestion`. */
 export interface GroupRead extends Omit<ReadRequest, "monotonic"> {
   readonly nowMs: number;
+  /** No replica sends versions. A key that is live at all of them, with the same causality, comes with `UNREAD`. */
+  readonly keysSuffice?: boolean | undefined;
   readonly replicas: RangeReplicas;
 }
 
@@ -130,9 +132,10 @@ export class RangeStep extends HedgedRead {
     }
   }
 
-  #ask(candidate: Candidate, causalityOnly: boolean): void {
+  #ask(candidate: Candidate, hasVersions: boolean): void {
     const attempt = this.#attempt;
     const { read, range, limit } = this.#request;
+    const causalityOnly = hasVersions || read.keysSuffice === true;
     const { rowKey, nowMs, bucket, replicas } = read;
     const { from, to, reverse } = range;
     const { epoch } = attempt.placement;

@@ -73,7 +73,7 @@ export async function readPage<Entry>(
     if (step.type !== "ok") return step;
     receipts.push(step.receipt);
     lookedAt += Math.max(...step.answers.map((answer) => answer.lookedAt));
-    const { keys, bound } = compareAnswers(step.answers, range.reverse);
+    const { keys, bound } = compareAnswers(step.answers, range.reverse, read.keysSuffice);
     for (let at = 0; at < keys.length; at++) {
       const found = keys[at]!;
       const needsGet = found.versions === undefined;

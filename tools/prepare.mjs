@@ -21,6 +21,7 @@ if (!isPnpm && !isNpxInCheckout && !isBuiltClone) {
   run("apps/lab", "node", "build.mjs");
   run(".", "node", "tools/packing/bundle-program.mjs");
   run(".", "node", "--import", "tsx", "tools/packing/bundle.ts");
+  if (isTemporaryClone) run(".", "node", "--import", "tsx", "tools/packing/manual-for-git.ts");
 }
 
 /** npm does not know the workspace. These links let its packages find one another. */

@@ -86,6 +86,21 @@ export function carryPages(
   writeManifest(folder, { ...manifest, files: [...new Set([...manifest.files, ...tops])] });
 }
 
+/** The files that the package `coterie` carries, whether or not its README links to them. */
+export function manualAndExamples(): string[] {
+  const within = (folder: string): string[] =>
+    readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+      const path = join(folder, entry.name);
+      if (entry.isFile()) return /\.(md|png|svg|ts|py)$/.test(path) ? [path] : [];
+      return entry.isDirectory() && !/^(node_modules|\.)/.test(entry.name) ? within(path) : [];
+    });
+  return [
+    ...within(join(root, "docs")),
+    ...within(join(root, "examples")),
+    join(root, "CHANGELOG.md"),
+  ];
+}
+
 /** The links in the pages of the unpacked tarball in `folder` that lead to no file of it. */
 export function brokenLinks(folder: string): string[] {
   const files = readdirSync(folder, { recursive: true, encoding: "utf8" });

@@ -13,7 +13,7 @@ import { basename, join } from "node:path";
 import { root, type WorkspacePackage } from "../workspace.ts";
 import { fieldsForCommonJs, writeCommonJs } from "./common-js.ts";
 import { type Manifest, manifestAt, writeManifest } from "./manifest.ts";
-import { carryPages } from "./pages.ts";
+import { carryPages, manualAndExamples } from "./pages.ts";
 import { makeSelfContained } from "./self-contained.ts";
 
 export interface Tarball {
@@ -78,20 +78,6 @@ export function packCoterie(destination: string, { isForRegistry = false } = {})
   } finally {
     rmSync(staged, { recursive: true, force: true });
   }
-}
-
-function manualAndExamples(): string[] {
-  const within = (folder: string): string[] =>
-    readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
-      const path = join(folder, entry.name);
-      if (entry.isFile()) return /\.(md|png|svg|ts|py)$/.test(path) ? [path] : [];
-      return entry.isDirectory() && !/^(node_modules|\.)/.test(entry.name) ? within(path) : [];
-    });
-  return [
-    ...within(join(root, "docs")),
-    ...within(join(root, "examples")),
-    join(root, "CHANGELOG.md"),
-  ];
 }
 
 function packFolder(folder: string, destination: string): string {

@@ -3,6 +3,7 @@
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { build } from "esbuild";
+import { nodeProgram } from "../../apps/cli/dist/node-program.js";
 import { compileCommands } from "./compile-commands.mjs";
 
 const root = join(import.meta.dirname, "../..");
@@ -15,7 +16,7 @@ export async function bundleCompiledCommands(output, external) {
   const dataCommands = commands.filter((name) => name !== "node");
   await bundle("node", ["node"], output, external);
   await bundle("data-commands", dataCommands, output, external);
-  await compileCommands(text.match(/(?<= )--\S+/g) ?? []);
+  await compileCommands(nodeProgram().slice(1, -1));
 }
 
 /** @param {string} name @param {string[]} commands @param {string} output @param {string[]} external */

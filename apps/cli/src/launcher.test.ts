@@ -13,7 +13,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { V8_FLAGS } from "@coterie/storage-node/v8-flags";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
+import { nodeProgram } from "./node-program.ts";
 
 const pathOf = (file: string) => fileURLToPath(new URL(file, import.meta.url));
 const launcher = pathOf("../bin/coterie");
@@ -40,6 +41,23 @@ function flagsOf(command: string, cores?: readonly [number, number]): string[] {
 
 test("the launcher gives a node the flags that a node of a local cluster gets", () => {
   expect(flagsOf("node")).toEqual(V8_FLAGS);
+});
+
+test("a flag that the installed Node lacks does not stop a start", () => {
+  const path = mkdtempSync(join(tmpdir(), "coterie-launcher-"));
+  onTestFinished(() => rmSync(path, { recursive: true }));
+  // This Node gets an unknown flag in place of one of ours.
+  const node = join(path, "node");
+  const renamed = `for word; do shift; [ "$word" != --no-memory-reducer ] || word=--gone; set -- "$@" "$word"; done`;
+  const noted = `echo "$@" > '${path}/words'`;
+  writeFileSync(node, `#!/bin/sh\n${renamed}\n${noted}\nexec '${process.execPath}' "$@"\n`, {
+    mode: 0o755,
+  });
+  const others = V8_FLAGS.filter((flag) => flag !== "--no-memory-reducer");
+  const env = { PATH: `${path}:${process.env["PATH"]}` };
+  expect(execFileSync(launcher, ["node", "--help"], { encoding: "utf8", env })).toContain("--join");
+  expect(readFileSync(join(path, "words"), "utf8")).toContain(others.join(" "));
+  expect(nodeProgram(node).slice(1, -1)).toEqual(others);
 });
 
 test.each([

@@ -1,9 +1,12 @@
+import { spawnSync } from "node:child_process";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
 import { V8_FLAGS } from "@coterie/storage-node/v8-flags";
 
-/** What `bin/coterie` starts for a node. */
-export function nodeProgram(): string[] {
+/** What `bin/coterie` starts for a node. Node does not start with a flag that its V8 lacks, so such a flag is left out. */
+export function nodeProgram(node: string = process.execPath): string[] {
   const program = fileURLToPath(new URL("../bin/compiled-command.cjs", import.meta.url));
-  return [process.execPath, ...V8_FLAGS, program];
+  const accepts = (...flags: string[]): boolean => spawnSync(node, [...flags, "-v"]).status === 0;
+  const flags = accepts(...V8_FLAGS) ? V8_FLAGS : V8_FLAGS.filter((flag) => accepts(flag));
+  return [node, ...flags, program];
 }

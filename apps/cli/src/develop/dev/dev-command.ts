@@ -142,7 +142,7 @@ async function runCluster(
   const far = directory.regions && (await behindLongLinks(specs, (id) => cluster.node(id).pid));
   const cluster: LocalCluster = new LocalCluster({
     specs: far?.specs ?? specs,
-    program: nodeProgram,
+    program: () => nodeProgram(),
     certificateOf: (id) => certificates?.ofNode(id),
     founding: directory.isFounded ? "over" : { owners: directory.nodes, settings: NEW_DIRECTORY },
     restart: options.restart ? RESTART : undefined,

@@ -23,7 +23,7 @@ interface Saved extends Result, Pick<Run, "failures"> {
 }
 
 const USUAL_ROWS =
-  "peers,crowds,overload,keys-get,nodes,cold,moving,changes,transactions,backup,indexes,http,faults";
+  "peers,crowds,jobs,overload,keys-get,nodes,cold,moving,changes,transactions,backup,indexes,http,faults";
 const RUNS = [1, 2];
 /** The output repeats so many for each row. */
 const OBJECTIONS_MAX = 3;

@@ -9,6 +9,7 @@ import { systemClock, systemTimers } from "@coterie/core";
 import { ChangesLoad } from "./changes-load.ts";
 import { CrowdLoad, noteCall, startCourse } from "./crowd-load.ts";
 import { IndexLoad } from "./index-load.ts";
+import { JobsLoad } from "./jobs-load.ts";
 import { GROUP, type Load, type Outcome, orderedKey, STEADY_CALLS } from "./load.ts";
 
 const TIMEOUT_MS = 10_000;
@@ -24,6 +25,7 @@ const sdk: typeof import("@coterie/client") = await import(
 const store = await sdk.connect(addresses, { timeoutMs: TIMEOUT_MS });
 const changes = new ChangesLoad(store, () => sdk.connect(addresses, { timeoutMs: TIMEOUT_MS }));
 const indexes = new IndexLoad(store);
+const jobs = new JobsLoad(store, () => sdk.connect(addresses, { timeoutMs: TIMEOUT_MS }));
 const crowd = new CrowdLoad(() => sdk.connect(addresses));
 
 const bookmarks: Bookmark[] = [];
@@ -235,6 +237,10 @@ setInterval(() => {
 const buckets = new Map<string, [Calls, Values]>();
 for await (const line of createInterface(process.stdin)) {
   const load: Load = JSON.parse(line);
+  if (load.operation === "jobs") {
+    console.log(JSON.stringify(await jobs.run(load)));
+    continue;
+  }
   if (load.json !== undefined) {
     console.log(JSON.stringify(await run(load, indexes.requestOf(load))));
     continue;
@@ -255,5 +261,6 @@ for await (const line of createInterface(process.stdin)) {
   console.log(JSON.stringify({ ...(await outcome), ...(errors > 0 && { errors, firstError }) }));
 }
 changes.endWatches();
+jobs.close();
 await crowd.resize(0);
 for (const each of [store, ...idleStores, ...(await Promise.all(orderStores))]) each?.close();

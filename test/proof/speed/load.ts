@@ -9,6 +9,7 @@ export interface Load {
    * page. `watch` times writes from their acknowledgement to their watcher. `feed` reads the last puts from the feed.
    * `transfer` reads and writes two random keys in a transaction, and `order` reads one key and writes another. Over
    * HTTP, `watch` opens a watch of each key, and changes the key once. `steady` makes the `STEADY_CALLS` in turn.
+   * `jobs` does the `JOBS` one after another, again and again.
    */
   readonly operation:
     | "put"
@@ -23,7 +24,8 @@ export interface Load {
     | "transfer"
     | "order"
     | "change"
-    | "steady";
+    | "steady"
+    | "jobs";
   readonly bucket: string;
   /** With `linearizable`, a put is a compare-and-set. With `lww`, it has no context. */
   readonly mode: "siblings" | "lww" | "linearizable";
@@ -69,6 +71,15 @@ export const STEADY_CALLS = [
   { mode: "linearizable", operation: "get" },
 ] as const;
 
+/**
+ * Jobs on a group of `keys` new keys. In `number`, `clients` clients add 1 to the same key, `NUMBER_ADDITIONS` times in
+ * all. It is left out with `lww`. peer-load/jobs.go has the same names and numbers.
+ */
+export const JOBS = ["load", "first", "list", "count", "clear", "number"] as const;
+export type Job = (typeof JOBS)[number];
+export const FIRST_KEYS = 20;
+export const NUMBER_ADDITIONS = 320;
+
 export const GROUP = "room";
 
 /** Sorts like its number. */
@@ -91,6 +102,8 @@ export interface Outcome {
   readonly max?: number;
   /** Only of `steady`: the latencies in the order in which the requests were due. A failed one has the timeout. */
   readonly each?: readonly number[];
+  /** Only of `jobs`: the milliseconds of each job, each time that it was done. */
+  readonly jobs?: { readonly [job in Job]?: readonly number[] };
   /** Only of a crowd. */
   readonly course?: Course;
   /** Only of a crowd: the outcome of its second loop. */

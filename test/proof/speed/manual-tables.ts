@@ -2,6 +2,8 @@
 import { textTable } from "../report/text-table.ts";
 import { MULTIPLES, OVERLOADED, pointTitle } from "./crowd-rows.ts";
 import { CURVES, FAULTS } from "./fault-rows.ts";
+import { jobTitle } from "./job-rows.ts";
+import { FIRST_KEYS, type Job, NUMBER_ADDITIONS } from "./load.ts";
 import { mean } from "./offered-load.ts";
 import { goodputPlot, type Plot, type Timeline, timelinePlot, worstOf } from "./plot.ts";
 import { type Pair, publish } from "./repeats.ts";
@@ -42,6 +44,15 @@ const BASELINES: Readonly<Record<string, string>> = {
 };
 /** The share of the offered load by which two runs may differ in any case. */
 const OVERLOAD_SLACK = 0.05;
+
+const JOB_NAMES: Readonly<Record<Job, string>> = {
+  first: `read the first ${FIRST_KEYS} keys of a bucket`,
+  list: "list a group with its values",
+  count: "count a group",
+  load: "load a group",
+  clear: "clear a group",
+  number: `add to one number ${NUMBER_ADDITIONS} times, from 16 clients`,
+};
 
 /** The tables by the name of their section. */
 export const TABLES = {
@@ -91,6 +102,20 @@ export const TABLES = {
       ["gets over HTTP", "http-get", "get over HTTP, 100 B: requests/s"],
     ],
   ),
+  jobs: {
+    header: ["ms", "Coterie, `lww`", "Coterie, linearizable", "etcd"],
+    rows: Object.entries(JOB_NAMES).map(([job, name]): Row => [name, "jobs", job]),
+    pairsOf: ({ row: [name, source, job], results }) => {
+      const [lww, linearizable] = (["lww", "linearizable"] as const).map(
+        (mode): Shown => ({ row: [name, source, jobTitle(job as Job, mode)], results }),
+      );
+      return [
+        job === "number" ? undefined : own(lww!),
+        own(linearizable!),
+        other(linearizable!, "etcd"),
+      ];
+    },
+  },
   overload: {
     header: ["store, and load ÷ capacity", "offered/s", "succeed/s", "in doubt/s", "median ms"],
     rows: OVERLOADED.flatMap((store) =>

@@ -9,6 +9,7 @@ import { FAULTS, underFault } from "./fault-rows.ts";
 import { FILLED } from "./filled-shard.ts";
 import { httpWatches, overHttp } from "./http-rows.ts";
 import { building, indexedPuts, indexPages, lookUps, nineLookUps } from "./index-rows.ts";
+import { jobs } from "./job-rows.ts";
 import { joinUnderLoad, lossUnderLoad, moves } from "./moving-rows.ts";
 import type { Timeline } from "./plot.ts";
 import { figures, type Run, type Turns, type Work } from "./run.ts";
@@ -75,6 +76,7 @@ export const PARTS: Readonly<Record<string, Readonly<Record<string, Row>>>> = {
     "light-linearizable": (run) => lightLoad(run, "linearizable put"),
     "cold-start": coldStart,
   },
+  jobs: { jobs },
   overload: { goodput },
   keys: { "keys-put": manyKeys("put"), "keys-get": manyKeys("get") },
   cold: {

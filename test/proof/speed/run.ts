@@ -158,7 +158,7 @@ function isCheap({ operation, mode, valueBytes, clients }: Work): boolean {
 /** One figure of each turn, for each store. */
 export function figures(
   all: readonly Turns[],
-  name: Exclude<keyof Turn, "firstError" | "each" | "course" | "beside">,
+  name: Exclude<keyof Turn, "firstError" | "each" | "course" | "beside" | "jobs">,
 ): Series[] {
   return all.map((turns) => turns.map((turn) => turn?.[name] ?? null));
 }

@@ -25,6 +25,18 @@ const crowdTimeout = 5 * time.Second
 func connectEtcd(addresses []string) store {
 	logging := zap.NewProductionConfig()
 	logging.Level = zap.NewAtomicLevelAt(zap.ErrorLevel)
+	connect := func() *clientv3.Client {
+		etcd, err := clientv3.New(clientv3.Config{Endpoints: addresses, LogConfig: &logging})
+		must(err)
+		return etcd
+	}
+	var whole etcdJobs
+	jobs := func(l *load) map[string]any {
+		for len(whole.clients) < l.Clients {
+			whole.clients = append(whole.clients, connect())
+		}
+		return whole.run(l)
+	}
 	var crowd []*clientv3.Client
 	resize := func(l *load) {
 		if l.Crowd > 0 && l.PerSecond > 0 {
@@ -35,9 +47,7 @@ func connectEtcd(addresses []string) store {
 			debug.SetGCPercent(400)
 		}
 		for len(crowd) == 0 || len(crowd) < l.Crowd {
-			etcd, err := clientv3.New(clientv3.Config{Endpoints: addresses, LogConfig: &logging})
-			must(err)
-			crowd = append(crowd, etcd)
+			crowd = append(crowd, connect())
 		}
 		for len(crowd) > 1 && len(crowd) > l.Crowd {
 			crowd[len(crowd)-1].Close()
@@ -102,7 +112,7 @@ func connectEtcd(addresses []string) store {
 			return err
 		}
 	}
-	return store{depth: 1, begin: resize, call: func(l *load, client int) error {
+	return store{depth: 1, begin: resize, jobs: jobs, call: func(l *load, client int) error {
 		if l.Crowd > 0 && l.Operation != "tidy" {
 			return attempt(l, client, crowdTimeout)
 		}

@@ -100,14 +100,18 @@ func (c *course) note(dueMs, ms float64, err error) {
 // inDoubt is the error of a write that may have been carried out.
 type inDoubt struct{ error }
 
-// store sends `depth` requests with each call. `begin` is optional, and runs before each load.
+// store sends `depth` requests with each call. `begin` is optional, and runs before each load. Only etcd has `jobs`.
 type store struct {
 	depth int
 	begin func(l *load)
 	call  func(l *load, client int) error
+	jobs  func(l *load) map[string]any
 }
 
 func run(s store, l *load) map[string]any {
+	if l.Operation == "jobs" {
+		return s.jobs(l)
+	}
 	var (
 		lock       sync.Mutex
 		pending    sync.WaitGroup

@@ -60,6 +60,9 @@ catalogs:
     '@streamparser/json':
       specifier: 0.0.26
       version: 0.0.26
+    '@tanstack/preact-query':
+      specifier: 5.108.9
+      version: 5.108.9
     '@types/better-sqlite3':
       specifier: 9.6.0
       version: 9.6.0
@@ -96,6 +99,9 @@ catalogs:
     csv-parse:
       specifier: 7.0.3
       version: 7.0.3
+    diff:
+      specifier: 10.0.1
+      version: 10.0.1
     express:
       specifier: 5.3.0
       version: 5.3.0
@@ -669,6 +675,12 @@ importers:
       '@preact/signals':
         specifier: 'catalog:'
         version: 2.12.0(preact@11.3.0)
+      '@tanstack/preact-query':
+        specifier: 'catalog:'
+        version: 5.108.9(preact@11.3.0)
+      diff:
+        specifier: 'catalog:'
+        version: 10.0.1
       preact:
         specifier: 'catalog:'
         version: 11.3.0
@@ -3304,6 +3316,14 @@ packages:
   '@streamparser/json@0.0.26':
     resolution: {integrity: sha512-46597LNFI+MFdUnzX2QJWwmdTRdq0XVD+vVNJTtGVzIrnCuhG9pFo1OAzbNBqci8UJgk/X5KJZ6LcV+y7PTuDQ==}
 
+  '@tanstack/preact-query@5.108.9':
+    resolution: {integrity: sha512-+srrLZeGETgmfIHRfRlqto76MUfMGRkwQpanKIkhBLGn/JFht3kcB34V64N1vx5STFwy1AkF6lb685NdoUNRHA==}
+    peerDependencies:
+      preact: ^10.0.0 || ^11.0.0-0
+
+  '@tanstack/query-core@5.108.9':
+    resolution: {integrity: sha512-ymbA7PTXmWQPAxCnw6FyOzsQuUQih6RbA0SE3hUIVitjIbgR0uni2RBg/hmCs5TiPJlQTidtDfwK6DRUrb7zRw==}
+
   '@turbo/darwin-64@2.11.20':
     resolution: {integrity: sha512-0Qutvme+11cxveYP7hIHxsxaEFaRL0QxcSypomWCXQne5dEXyn77X+K0pkoYRuIIsimW8ihX/WSYsox9ZSHWXw==}
     cpu: [x64]
@@ -4026,6 +4046,9 @@ packages:
 
   devlop@1.1.0:
     resolution: {integrity: sha512-RWmIqhcFf1lRYBvNmr7qTNuyCt/7/ns2jbpp1+PalgE/rDQcBT0fioSMUpJ93irlUhC5hrg4cYqe6U+0ImW0rA==}
+
+  diff@10.0.1:
+    resolution: {integrity: sha512-fWUzbsVHDNoW/++dd0s3nrRiidk2uU12VJYV+km5D1KrDmYeBytG2aNcdHQqB/M2dHGBtrKAV2/sFVCvk1392w==}
 
   dunder-proto@1.0.1:
     resolution: {integrity: sha512-KIN/nDJBQRcXw0MLVhZE9iQHmG68qAVIBg9CqmUYjmQIhgij9U5MFvrqkUL5FbtyyzZuOeOt0zdeRe4UY7ct+A==}
@@ -6694,6 +6717,13 @@ snapshots:
 
   '@streamparser/json@0.0.26': {}
 
+  '@tanstack/preact-query@5.108.9(preact@11.3.0)':
+    dependencies:
+      '@tanstack/query-core': 5.108.9
+      preact: 11.3.0
+
+  '@tanstack/query-core@5.108.9': {}
+
   '@turbo/darwin-64@2.11.20':
     optional: true
 
@@ -7331,6 +7361,8 @@ snapshots:
   devlop@1.1.0:
     dependencies:
       dequal: 2.0.3
+
+  diff@10.0.1: {}
 
   dunder-proto@1.0.1:
     dependencies:

@@ -13,11 +13,12 @@ export function launchBrowser(skip: TestContext["skip"]): Promise<Browser> {
   return chromium.launch({ executablePath, args });
 }
 
-/** Runs a command that serves a page, and opens that in Chromium. The page must report no error. */
+/** Runs a command that serves a page, and opens that in Chromium. The page must report no unexpected error. */
 export async function visit(
   command: readonly string[],
   skip: TestContext["skip"],
-  use: (page: Page) => Promise<void>,
+  use: (page: Page, server: CoterieProcess) => Promise<void>,
+  expectedErrors?: RegExp,
 ): Promise<void> {
   const browser = await launchBrowser(skip);
   const server = new CoterieProcess([...command, "--no-open", "--port", "0"]);
@@ -28,10 +29,11 @@ export async function visit(
     page.on("pageerror", ({ message }) => errors.push(message));
     page.on("console", (said) => said.type() === "error" && errors.push(said.text()));
     await page.goto(await server.firstLine());
-    await use(page);
-    expect(errors).toEqual([]);
+    await use(page, server);
+    expect(errors.filter((error) => !expectedErrors?.test(error))).toEqual([]);
   } finally {
     await browser.close();
+    server.signal("SIGCONT");
     server.signal("SIGTERM");
     await server.finished;
   }

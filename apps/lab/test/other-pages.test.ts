@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { record } from "@coterie/simulator";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import type { ClusterLook } from "../src/console/cluster-look.ts";
+import type { ClusterAnswer } from "../src/console/cluster-look.ts";
 import { type Browser, expectShown, isMissing, launch, SKIPPED } from "./browser.ts";
 
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 60_000 });
@@ -13,7 +13,11 @@ vi.setConfig({ testTimeout: 180_000, hookTimeout: 60_000 });
 const PAGES = join(import.meta.dirname, "../dist/page");
 
 /** What `coterie console` says of a cluster whose members have names that browsers could take for something else. */
-const look = (state: string): ClusterLook => ({
+const look = (state: string): ClusterAnswer => ({
+  ageMs: 0,
+  outages: [],
+  advice: [],
+  gaps: [],
   nodes: ["n1", "<b>n2</b>"].map((id) => ({
     id,
     address: "127.0.0.1:1",
@@ -28,11 +32,10 @@ const look = (state: string): ClusterLook => ({
     hints: 0,
     hintsFor: [],
     recoveringPartitions: 0,
-    recoveryWaitsFor: "",
     degraded: "",
     unrepairedMs: 0,
     repairFailure: "",
-    suspectRows: 0,
+    problems: [],
   })),
   links: [],
   ring: {
@@ -114,17 +117,21 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
       await page.goto(`http://127.0.0.1:${port}/console.html#secret`);
       await page.getByRole("heading", { name: "All 2 nodes are well" }).waitFor();
       await page.getByRole("row", { name: "eu 1 of 2" }).waitFor();
-      await page.getByRole("button", { name: "<i>carts</i>" }).click();
+      await page.getByRole("link", { name: "<i>carts</i>" }).click();
       expect(await page.getByRole("alert").textContent()).toBe("No permission");
       await page.goBack();
       answer = [200, look("dead")];
       await page.getByRole("heading", { name: "<b>n2</b> needs attention" }).waitFor();
       await page.getByText("<b>n2</b> is down, as far as the others can tell").waitFor();
-      await page.getByRole("button", { name: "Nodes" }).click();
+      await page.getByRole("link", { name: "Nodes" }).click();
       await page.getByRole("button", { name: /^Machine <b>n2<.b>, off/ }).click();
       await page.getByRole("heading", { name: "<b>n2</b>", exact: true }).waitFor();
       answer = [502, { error: "Nobody answers." }];
-      await page.getByText("The picture shows what was seen last. Nobody answers.").waitFor();
+      await page.getByText(/^Not current: .* Nobody answers\.$/).waitFor();
+      // The command answers, but only with what it has seen long ago.
+      answer = [200, { ...look("alive"), ageMs: 60_000 }];
+      await page.getByText("No newer answer has come.").waitFor();
+      await page.getByRole("heading", { name: "No news from the cluster" }).waitFor();
     } finally {
       server.close();
       server.closeAllConnections();

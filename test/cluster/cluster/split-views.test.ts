@@ -81,11 +81,13 @@ test("a backup reads the majority, unless --node names the other side", async ({
 });
 
 test("the console shows the view of the majority", async ({ onTestFinished }) => {
-  const watcher = new ClusterWatcher({ cluster: addresses.join(), timeoutMs: 20_000 });
+  const watcher = new ClusterWatcher({ cluster: addresses.join(), timeoutMs: 20_000 }, process);
   onTestFinished(() => watcher.close());
   await eventually(async () => {
     const { look } = await watcher.look();
-    expect(look.survival?.[0]).toMatch(/disagree: n1 answers this machine, but n[23] does not/);
+    expect(look.advice).toEqual([
+      expect.stringMatching(/disagree: n1 answers this machine, but n[23] does not/),
+    ]);
   });
 });
 

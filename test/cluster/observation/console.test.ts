@@ -50,15 +50,19 @@ beforeAll(async () => {
 afterAll(() => cluster.stop());
 
 test("a visitor browses every kind of data, and sees a restart also after a reload", ({ skip }) =>
-  visit(["console", "--cluster", cluster.addresses], skip, async (page) => {
+  visit(["console", "--cluster", cluster.addresses], skip, async (page, server) => {
     const press = async (...names: string[]): Promise<void> => {
-      for (const name of names) await page.getByRole("button", { name, exact: true }).click();
+      for (const name of names) {
+        const named = { name, exact: true };
+        await page.getByRole("button", named).or(page.getByRole("link", named)).click();
+      }
     };
+    const value = page.getByRole("region", { name: /^(Value|2 siblings)$/ });
     const allPages = async (pages: number): Promise<string[]> => {
       const names: string[] = [];
       for (let number = 1; number <= pages; number++) {
         await page.getByText(`Page ${number}`).waitFor();
-        await page.locator("td.name").first().waitFor();
+        await page.locator('[aria-busy="false"] td.name').first().waitFor();
         names.push(...(await page.locator("td.name").allTextContents()));
         if (number < pages) await press("Next");
       }
@@ -93,22 +97,22 @@ test("a visitor browses every kind of data, and sees a restart also after a relo
     );
     expect(await counted()).toBe("5 keys");
     await press("k30");
-    expect(await page.locator("pre").textContent()).toBe("2");
+    expect(await value.locator("pre").textContent()).toBe("2");
 
     for (const bucket of ["likes", "names"]) {
       await press("Data", bucket, "k");
-      expect(await page.locator("pre").textContent()).toBe("7");
+      expect(await value.locator("pre").textContent()).toBe("7");
     }
     await press("Data", "names", "List groups", "g", "inner");
-    expect(await page.locator("pre").textContent()).toBe("8");
-    await page.getByRole("row", { name: `n1 ${version} ` }).waitFor();
+    expect(await value.locator("pre").textContent()).toBe("8");
+    await page.getByRole("heading", { name: `n1 version ${version}` }).waitFor();
     await press("Data", "towns");
     await page.getByLabel("land").fill("de");
     await page.getByLabel("zip", { exact: true }).fill("2");
     await press("Find", "north / t2");
-    expect(await page.locator("pre").textContent()).toContain('"zip": 2');
+    expect(await value.locator("pre").textContent()).toContain('"zip": 2');
     await press("Data", "carts", "0xff00");
-    expect(await page.locator("pre").textContent()).toMatch(/^00 01 02/);
+    expect(await value.locator("pre").textContent()).toMatch(/^00 01 02/);
     const [download] = await Promise.all([page.waitForEvent("download"), press("Download")]);
     expect(readFileSync(await download.path()).equals(LARGE)).toBe(true);
 
@@ -119,7 +123,7 @@ test("a visitor browses every kind of data, and sees a restart also after a relo
     const open = async (): Promise<void> => {
       await page
         .getByRole("region", { name: "Most read" })
-        .getByRole("button", { name: "carts / <i>k</i>" })
+        .getByRole("link", { name: "carts / <i>k</i>" })
         .click()
         .finally(() => (isOpened = true));
     };
@@ -132,12 +136,12 @@ test("a visitor browses every kind of data, and sees a restart also after a relo
     await Promise.all([open(), read()]);
     await page.reload();
     await page.getByRole("heading", { name: "2 siblings" }).waitFor();
-    expect((await page.locator("pre mark").allTextContents()).sort()).toEqual([
+    expect((await value.locator("pre mark").allTextContents()).sort()).toEqual([
       '  "<b>eggs</b>"\n',
       '  "tea"\n',
     ]);
 
-    const address = page.url();
+    const address = await server.firstLine();
     await page.goto("about:blank");
     await cluster.kill("n1");
     await cluster.restart("n1");
@@ -152,12 +156,70 @@ test("a visitor browses every kind of data, and sees a restart also after a relo
     await page.locator("canvas").nth(5).waitFor();
     expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(360);
 
-    for (const file of ["keys", "count", "key", "value", "download"]) {
+    for (const file of ["keys", "count", "key", "download"]) {
       expect(await (await ask(address, `${file}.json?bucket=typo&key=k`)).text()).toContain(
         "there is no bucket",
       );
     }
     expect(await run("bucket list")).not.toContain("typo");
+  }));
+
+test("each place has an address without the secret, and a list keeps focus and scrolling", ({
+  skip,
+}) =>
+  visit(["console", "--cluster", cluster.addresses], skip, async (page, server) => {
+    const names = () => page.locator('[aria-busy="false"] td.name').allTextContents();
+    const shows = (expected: string[]) =>
+      eventually(async () => expect(await names()).toEqual(expected));
+    await page.setViewportSize({ width: 1_000, height: 400 });
+    await page.getByRole("link", { name: "many" }).click();
+    await page.getByLabel("Key", { exact: true }).fill("k3");
+    await page.keyboard.press("Enter");
+    await shows([...KEYS.slice(20), ...KEYS.slice(20).map((key) => `big / ${key}`)]);
+    await page.goBack();
+    await shows(KEYS.slice(0, 20));
+    expect(await page.getByLabel("Key", { exact: true }).inputValue()).toBe("");
+
+    await page.getByRole("button", { name: "Next" }).focus();
+    const scrolled = await page.evaluate("scrollY");
+    expect(scrolled).toBeGreaterThan(0);
+    for (const first of ["k30", "big / k25", "k20 / only"]) {
+      await page.keyboard.press("Enter");
+      await eventually(async () => expect((await names())[0]).toBe(first));
+      expect(await page.evaluate("[scrollY, document.activeElement.textContent]")).toEqual([
+        scrolled,
+        "Next",
+      ]);
+    }
+    await page.reload();
+    await shows(KEYS.slice(10).map((key) => `${key} / only`));
+
+    await page.getByRole("link", { name: "Buckets" }).click();
+    await page.getByRole("link", { name: "towns" }).click();
+    const index = page.getByRole("region", { name: "Index byZip" });
+    await index.getByLabel("land").fill("de");
+    await page.keyboard.press("Enter");
+    await index.getByRole("link", { name: "north / t2" }).click();
+    await page.getByRole("region", { name: "Value" }).getByText('"zip": 2').waitFor();
+    const ofKey = page.url();
+    await page.goBack();
+    await index.getByRole("link", { name: "north / t1" }).waitFor();
+    expect(await index.getByLabel("land").inputValue()).toBe("de");
+
+    const { hash: secret, origin } = new URL(await server.firstLine());
+    expect(ofKey).toBe(`${origin}/#/data?bucket=towns&group=north&key=t2`);
+    const [other] = await Promise.all([
+      page.context().waitForEvent("page"),
+      index.getByRole("link", { name: "north / t1" }).click({ modifiers: ["ControlOrMeta"] }),
+    ]);
+    await other.getByRole("region", { name: "Value" }).getByText('"zip": 1').waitFor();
+    // The secret of an earlier start does not replace the present one.
+    await other.goto("about:blank");
+    await other.goto(`${origin}/${secret}old`);
+    await other.getByRole("heading", { name: "The node is well" }).waitFor();
+    const stranger = await page.context().browser()!.newPage();
+    await stranger.goto(ofKey);
+    await stranger.getByText("Open the address that the command has printed last.").waitFor();
   }));
 
 test("a user reads only what the permissions allow, and is told which one is missing", async () => {
@@ -181,8 +243,8 @@ test("a user reads only what the permissions allow, and is told which one is mis
       const { buckets } = (await (await ask(address, "cluster.json")).json()) as ClusterLook;
       expect(buckets.map(({ name }) => name)).toEqual(["carts", "likes"]);
     });
-    expect((await ask(address, "value.json?bucket=likes&key=k")).status).toBe(200);
-    for (const file of ["keys", "count", "key", "value", "download"]) {
+    expect((await ask(address, "key.json?bucket=likes&key=k")).status).toBe(200);
+    for (const file of ["keys", "count", "key", "download"]) {
       for (const bucket of ["carts", "names"]) {
         const answer = await ask(address, `${file}.json?bucket=${bucket}&key=k`);
         expect(await answer.text()).toMatch(new RegExp(`No permission: .*user app .*${bucket}`));

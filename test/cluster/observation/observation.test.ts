@@ -246,8 +246,8 @@ test("the console shows a node that dies and the writes that wait for it, but on
   });
   const asked = new URLSearchParams({ bucket: "console", key: "<b>late</b>" });
   const answer = await ask(`key.json?${asked}`, address.hash.slice(1));
-  const { primaries, replicas } = (await answer.json()) as KeyLook;
-  expect([...primaries].sort()).toEqual(["n1", "n2", "n3"]);
+  const { replicas } = (await answer.json()) as KeyLook;
+  expect(replicas.map(({ node }) => node).sort()).toEqual(["n1", "n2", "n3"]);
   expect(replicas.filter(({ versions }) => versions.length === 1).length).toBe(2);
   process.kill(shown.pid, "SIGINT");
   expect((await shown.finished).code).toBe(0);

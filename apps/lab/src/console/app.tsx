@@ -1,6 +1,6 @@
-import { type ConsoleAddress, go, place } from "./address.ts";
+import { hashOf, place, TABS } from "./address.ts";
 import type { ClusterLook } from "./cluster-look.ts";
-import { cluster } from "./console.ts";
+import { useCluster } from "./console.ts";
 import { Buckets } from "./data/buckets.tsx";
 import { Data } from "./data/data.tsx";
 import { Changes, Health } from "./health.tsx";
@@ -11,13 +11,13 @@ import { Plots } from "./overview/plots.tsx";
 import { Ring } from "./overview/ring.tsx";
 import { TextTable } from "./overview/text-table.tsx";
 
-const TABS = { Overview, Nodes, Data };
+const PAGES = { Overview, Nodes, Data };
 
 /** A real cluster: what needs attention, and below it one tab. */
 export function App() {
-  const look = cluster.look.value;
-  const failure = cluster.failure.value;
-  const Tab = TABS[place.value.tab];
+  const answer = useCluster();
+  const { value: look, failure } = answer;
+  const Tab = PAGES[place.value.tab];
   return (
     <>
       <header>
@@ -25,15 +25,10 @@ export function App() {
           <b>Coterie</b>
         </p>
         <nav class="tabs" aria-label="Tabs">
-          {(Object.keys(TABS) as ConsoleAddress["tab"][]).map((tab) => (
-            <button
-              type="button"
-              key={tab}
-              aria-current={tab === place.value.tab}
-              onClick={() => go({ tab })}
-            >
+          {TABS.map((tab) => (
+            <a key={tab} href={hashOf({ tab })} aria-current={tab === place.value.tab}>
               {tab}
-            </button>
+            </a>
           ))}
         </nav>
       </header>
@@ -42,8 +37,8 @@ export function App() {
           <p role="status">{failure || "The nodes are being asked."}</p>
         </main>
       ) : (
-        <main class={failure === "" ? "" : "old"}>
-          <Health look={look} failure={failure} />
+        <main class={failure === undefined ? "" : "old"}>
+          <Health look={look} answer={answer} />
           <Tab look={look} />
         </main>
       )}

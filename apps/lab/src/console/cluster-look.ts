@@ -2,6 +2,11 @@ import type { BucketInfo } from "@coterie/client/core";
 
 /** A real cluster at one moment, as `coterie console` tells it to its page. */
 export interface ClusterLook {
+  /** Which requests fail, the worst first, and what to do: the lines of `coterie status`. */
+  readonly outages: readonly string[];
+  readonly advice: readonly string[];
+  /** A sentence for each part of this look that is missing or old, because its request has failed. */
+  readonly gaps: readonly string[];
   /** In the order of their ids. */
   readonly nodes: readonly NodeLook[];
   /** What the nodes that answered know of one another. */
@@ -23,6 +28,11 @@ export interface ClusterLook {
   readonly placements?: readonly PlacementLook[] | undefined;
   /** A string says why it is not known. */
   readonly top?: TopLook | string;
+}
+
+/** The latest look, and how long ago the nodes have answered for it. */
+export interface ClusterAnswer extends ClusterLook {
+  readonly ageMs: number;
 }
 
 export interface NodeLook {
@@ -48,12 +58,12 @@ export interface NodeLook {
   /** Some of the nodes that its hints are for. */
   readonly hintsFor: readonly string[];
   readonly recoveringPartitions: number;
-  readonly recoveryWaitsFor: string;
   readonly degraded: string;
   /** Time since all its data was last known to equal that of the other replicas. */
   readonly unrepairedMs: number;
   readonly repairFailure: string;
-  readonly suspectRows: number;
+  /** What `coterie status` finds wrong with it, besides its state and its silence. */
+  readonly problems: readonly string[];
 }
 
 export interface LinkLook {
@@ -86,15 +96,12 @@ export interface ChangeLook {
   readonly isAborting: boolean;
 }
 
-/** Where a key is, and what each of its replicas has. */
+/** Where a key is, what each of its primaries has, and its value. */
 export interface KeyLook {
-  readonly bucket: string;
-  readonly key: string;
-  /** Absent or empty: the key has no group. */
-  readonly group?: string;
   readonly partition: number;
-  readonly primaries: readonly string[];
   readonly replicas: readonly ReplicaLook[];
+  /** A string says why a read fails. */
+  readonly value: ValueLook | string;
 }
 
 export interface ReplicaLook {
@@ -102,9 +109,12 @@ export interface ReplicaLook {
   /** Why it did not answer. Empty: it did. */
   readonly error: string;
   readonly isRecovering: boolean;
-  readonly keptBecause: string;
+  /** Another replica has a write that this one lacks. */
+  readonly isBehind: boolean;
+  /** What a read of this replica alone would return. Undefined: it is not known. */
+  readonly values: readonly SiblingLook[] | undefined;
   /** What unfinished transactions have left in a linearizable key, in sentences. */
-  readonly transactions?: readonly string[];
+  readonly transactions: readonly string[];
   readonly versions: readonly VersionLook[];
 }
 
@@ -113,8 +123,6 @@ export interface VersionLook {
   /** Only of a linearizable key, which names no operation. */
   readonly version?: number | undefined;
   readonly isDeleted: boolean;
-  readonly valueBytes: number;
-  readonly writtenAtMs: number;
 }
 
 /** A table of the command line. */
@@ -201,7 +209,7 @@ export interface Traffic {
   readonly writeMs: Traffic["readMs"];
 }
 
-/** A key or a group: as people read it, and its exact bytes. A name that was typed has only its text. */
+/** A key or a group: as people read it, and its exact bytes if these are not that text. */
 export interface Name {
   readonly text: string;
   readonly base64?: string;
@@ -230,7 +238,11 @@ export interface ValueLook {
   /** Empty: the key is absent. */
   readonly siblings: readonly SiblingLook[];
   /** Only of a linearizable key. */
-  readonly version: number | undefined;
+  readonly version?: number | undefined;
+  /** Set if the key was not read, and this replica has given the value. */
+  readonly replica?: string;
+  /** The read may have missed an acknowledged write. */
+  readonly isUnsure?: boolean;
 }
 
 export interface ValueText {
@@ -241,7 +253,8 @@ export interface ValueText {
 }
 
 export interface SiblingLook extends ValueText {
-  readonly digest: string;
+  /** Only if all its bytes can be downloaded. */
+  readonly digest?: string;
   readonly bytes: number;
   readonly writtenAtMs: number;
   readonly expiresAtMs: number | undefined;

@@ -33,7 +33,7 @@ function nodesToDraw(
   chosen: string | undefined,
 ): readonly NodeLook[] {
   if (look.nodes.length <= CROWD) return look.nodes;
-  const ids = key?.primaries ?? [
+  const ids = key?.replicas.map(({ node }) => node) ?? [
     chosen ?? illFirst(look)[0]!.id,
     ...look.links.map(({ from }) => from),
   ];
@@ -47,7 +47,7 @@ function nodePicture(node: NodeLook, key: KeyLook | undefined): NodePicture {
     id,
     state: isDown ? "off" : "up",
     remark: isDown ? "down" : state === "suspect" ? "silent?" : degraded === "" ? "" : "degraded",
-    isKeeper: key === undefined ? isOwner : key.primaries.includes(id),
+    isKeeper: key === undefined ? isOwner : key.replicas.some((each) => each.node === id),
     lines: key === undefined ? factsOf(node) : versionsAt(id, key),
   };
 }
@@ -61,7 +61,7 @@ function factsOf({ isAnswering, isOwner, rows, hints, hintsFor }: NodeLook): Lin
   ];
 }
 
-export function operationName(operation: string): string {
+function operationName(operation: string): string {
   return `#${operation.slice(0, 6)}`;
 }
 

@@ -1,6 +1,7 @@
 import { signal } from "@preact/signals";
+import { type Answer, useAnswer } from "./answer.ts";
 import { ask } from "./ask.ts";
-import type { ClusterLook, Sample } from "./cluster-look.ts";
+import type { ClusterAnswer, ClusterLook, Sample } from "./cluster-look.ts";
 import { changesBetween, grouped, type News } from "./news.ts";
 
 const PAUSE_MS = 1_000;
@@ -12,21 +13,12 @@ interface TimedNews extends News {
   readonly at: Date;
 }
 
-/** What the page knows of the cluster. It asks the command that has opened it, again and again. */
+/** What the page has learned about the past of the cluster. */
 class Console {
-  readonly look = signal<ClusterLook | undefined>(undefined);
-  /** Why there is no newer look. Empty: the last one is new. */
-  readonly failure = signal("");
   readonly news = signal<readonly TimedNews[]>([]);
   readonly samples = signal<readonly Sample[]>([]);
   #number = 0;
-
-  async watch(): Promise<void> {
-    for (;;) {
-      await this.#see();
-      await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
-    }
-  }
+  #look: ClusterLook | undefined;
 
   async #addSamples(): Promise<void> {
     const known = this.samples.value;
@@ -39,23 +31,29 @@ class Console {
     ];
   }
 
-  async #see(): Promise<void> {
-    try {
-      await this.#addSamples();
-      const look = await ask<ClusterLook>("cluster.json");
-      const before = this.look.value;
-      const changes = before === undefined ? [] : grouped(changesBetween(before, look));
-      if (changes.length > 0) {
-        const at = new Date();
-        const news = changes.map((change) => ({ ...change, at, number: this.#number++ }));
-        this.news.value = [...news.reverse(), ...this.news.value].slice(0, NEWS_MAX);
-      }
-      this.look.value = look;
-      this.failure.value = "";
-    } catch (error) {
-      this.failure.value = (error as Error).message;
+  /** Asks for the latest look, and notes what has changed since the last one. */
+  async see(): Promise<ClusterAnswer> {
+    await this.#addSamples();
+    const look = await ask<ClusterAnswer>("cluster.json");
+    const changes = this.#look === undefined ? [] : grouped(changesBetween(this.#look, look));
+    if (changes.length > 0) {
+      const at = new Date();
+      const news = changes.map((change) => ({ ...change, at, number: this.#number++ }));
+      this.news.value = [...news.reverse(), ...this.news.value].slice(0, NEWS_MAX);
     }
+    this.#look = look;
+    return look;
   }
 }
 
 export const cluster = new Console();
+
+export function useCluster(): Answer<ClusterAnswer> {
+  return useAnswer("cluster.json", {
+    request: () => cluster.see(),
+    ageOf: ({ ageMs }) => ageMs,
+    pauseMs: () => PAUSE_MS,
+    // The title of a hidden tab shows the headline.
+    inBackground: true,
+  });
+}

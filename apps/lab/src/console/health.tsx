@@ -1,31 +1,51 @@
 import { groupByReason } from "@coterie/core";
 import { useEffect } from "preact/hooks";
 import { list } from "../words.ts";
+import type { Answer } from "./answer.ts";
 import type { ClusterLook } from "./cluster-look.ts";
 import { cluster } from "./console.ts";
+import { clockTime } from "./figures.ts";
 import { count, grouped, type News, nameOfChange, problemsOf, remarksOn } from "./news.ts";
-import { Card } from "./parts.tsx";
+import { Card, Failure } from "./parts.tsx";
 
 /** The headline counts more nodes than these. */
 const NAMED_MAX = 4;
 
 /** What needs attention. It stands above every tab. */
-export function Health({ look, failure }: { look: ClusterLook; failure: string }) {
-  const isOld = failure !== "";
+export function Health({ look, answer }: { look: ClusterLook; answer: Answer<unknown> }) {
+  const isOld = answer.failure !== undefined;
   const ofCluster = problemsOf(look);
-  const ofConsumers = (look.consumers?.problems ?? []).map((text) => ({ node: undefined, text }));
-  const problems = isOld ? [] : [...ofCluster, ...ofConsumers];
-  const told = isOld ? [] : [...problems, ...remarksOn(look)];
+  const ofConsumers = look.consumers?.problems ?? [];
+  const [outage, ...outages] = look.outages;
+  const isIll = outage !== undefined || ofCluster.length + ofConsumers.length > 0;
+  const plain = (text: string): News => ({ node: undefined, text });
+  const told = [
+    ...outages.map((text) => plain(`${text}.`)),
+    ...ofCluster,
+    ...ofConsumers.map(plain),
+    ...remarksOn(look),
+  ];
   const title = isOld
     ? "No news from the cluster"
-    : headline(look, ofCluster, ofConsumers.length, told.length > 0);
+    : (outage ?? headline(look, ofCluster, ofConsumers.length, told.length > 0));
   useEffect(() => {
     document.title = `${title} – Coterie`;
   }, [title]);
   return (
-    <article class={isOld || problems.length > 0 ? "health ill" : "health"}>
-      <h1>{title}</h1>
-      {isOld && <p role="status">The picture shows what was seen last. {failure}</p>}
+    <article class={isOld || isIll ? "health ill" : told.length > 0 ? "health unusual" : "health"}>
+      <div class="bar">
+        <h1>{title}</h1>
+        <span class="hint">as of {clockTime(answer.atMs)}</span>
+      </div>
+      <Failure answer={answer} />
+      {!isOld && <Details look={look} told={told} />}
+    </article>
+  );
+}
+
+function Details({ look, told }: { look: ClusterLook; told: readonly News[] }) {
+  return (
+    <>
       {told.length > 0 && (
         <ul class="news" aria-live="polite">
           {grouped(told).map((problem) => (
@@ -33,15 +53,19 @@ export function Health({ look, failure }: { look: ClusterLook; failure: string }
           ))}
         </ul>
       )}
-      {!isOld &&
-        look.nodes.length > 1 &&
+      {look.advice.length > 0 && (
+        <section class="advice" aria-label="What to do">
+          {look.advice.join("\n")}
+        </section>
+      )}
+      {look.nodes.length > 1 &&
         look.survival?.map((sentence) => (
           <p class="hint" key={sentence}>
             {sentence}
           </p>
         ))}
       <Progress look={look} />
-    </article>
+    </>
   );
 }
 

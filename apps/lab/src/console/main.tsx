@@ -1,10 +1,15 @@
+import { QueryClient, QueryClientProvider } from "@tanstack/preact-query";
 import { render } from "preact";
 import { App } from "./app.tsx";
-import { cluster } from "./console.ts";
+import { takeSecret } from "./ask.ts";
 
-const root = document.getElementById("console")!;
-root.replaceChildren();
-render(<App />, root);
-void cluster.watch();
-// A new secret means a new command, with a history of its own. Browsers do not load the page again for it.
-addEventListener("hashchange", () => location.reload());
+void takeSecret().then(() => {
+  const root = document.getElementById("console")!;
+  root.replaceChildren();
+  render(
+    <QueryClientProvider client={new QueryClient()}>
+      <App />
+    </QueryClientProvider>,
+    root,
+  );
+});

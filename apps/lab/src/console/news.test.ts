@@ -16,16 +16,18 @@ const node = (id: string, facts: Partial<NodeLook> = {}): NodeLook => ({
   hints: 0,
   hintsFor: [],
   recoveringPartitions: 0,
-  recoveryWaitsFor: "",
   degraded: "",
   unrepairedMs: 0,
   repairFailure: "",
-  suspectRows: 0,
+  problems: [],
   ...facts,
 });
 
 const look = (nodes: NodeLook[], change?: ClusterLook["ring"]["change"]): ClusterLook => ({
   nodes,
+  outages: [],
+  advice: [],
+  gaps: [],
   links: [],
   ring: { epoch: 1, partitions: 16, phase: "stable", change, blockers: [], rivals: [] },
   repair: undefined,
@@ -96,10 +98,10 @@ test("among a hundred nodes, the dead share a line, and the ill come first", () 
   const nodes = Array.from({ length: 99 }, (_, i) =>
     node(`n${i + 1}`, i % 3 === 2 ? { state: "dead" } : {}),
   );
-  const crowd = look([...nodes, node("n100", { suspectRows: 2 })]);
+  const crowd = look([...nodes, node("n100", { problems: ["2 damaged rows"] })]);
   expect(told(grouped(problemsOf(crowd)))).toEqual([
     "Each of n3, n6, n9, n12, n15 and 28 more does not answer.",
-    "n100 has 2 damaged rows.",
+    "n100 needs attention: 2 damaged rows.",
   ]);
   expect(illFirst(crowd).slice(32, 35)).toMatchObject([
     { id: "n99" },
@@ -126,4 +128,9 @@ test("a cluster at its capacity is news and a remark, but no problem of a node",
   expect(problemsOf(full)).toEqual([]);
   expect(told(changesBetween(well, full))).toEqual(["Calls begin to wait for room"]);
   expect(told(changesBetween(full, well))).toEqual(["Calls no longer wait for room"]);
+});
+
+test("a part of the look that is not known is a remark", () => {
+  const gaps = ["There is no news of consumers: no answer"];
+  expect(told(remarksOn({ ...look([node("n1")]), gaps }))).toEqual(gaps);
 });

@@ -118,11 +118,12 @@ export function nameOfChange({ kind, nodes }: NonNullable<ClusterLook["ring"]["c
 }
 
 /** What is unusual now, but needs no attention yet. */
-export function remarksOn({ nodes, atCapacity }: ClusterLook): News[] {
+export function remarksOn({ nodes, atCapacity, gaps }: ClusterLook): News[] {
   const ofNodes = nodes.flatMap(({ id, avoided, isAvoidedForLong }) =>
     avoided && !isAvoidedForLong ? [{ node: id, text: avoided }] : [],
   );
-  return atCapacity ? [{ node: undefined, text: atCapacity }, ...ofNodes] : ofNodes;
+  const ofCluster = atCapacity ? [atCapacity, ...gaps] : gaps;
+  return [...ofCluster.map((text) => ({ node: undefined, text })), ...ofNodes];
 }
 
 /** What is wrong now, node by node. */
@@ -146,12 +147,7 @@ export function problemsOf(look: ClusterLook): News[] {
     else if (node.state !== "alive") texts.push("is not known to the others.");
     else if (!node.isAnswering) texts.push("does not say how it is.");
     if (node.avoided && node.isAvoidedForLong) texts.push(node.avoided);
-    if (node.degraded !== "") texts.push(`says: ${node.degraded}.`);
-    if (node.recoveringPartitions > 0) {
-      const why = node.recoveryWaitsFor === "" ? "" : ` It waits: ${node.recoveryWaitsFor}.`;
-      texts.push(`copies ${count(node.recoveringPartitions, "partition")} that it may lack.${why}`);
-    }
-    if (node.suspectRows > 0) texts.push(`has ${count(node.suspectRows, "damaged row")}.`);
+    if (node.problems.length > 0) texts.push(`needs attention: ${node.problems.join(", ")}.`);
     return texts.map((text) => ({ node: node.id, text }));
   });
   const { rivals } = look.ring;

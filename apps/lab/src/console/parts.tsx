@@ -1,10 +1,12 @@
 // What all sections of the page are made of.
 import type { ComponentChildren } from "preact";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { Drawing, useSize } from "../stage/drawing.tsx";
-import { type ConsoleAddress, go } from "./address.ts";
-import type { Answer } from "./ask.ts";
+import { type ConsoleAddress, go, hashOf } from "./address.ts";
+import type { Answer } from "./answer.ts";
 import type { ClusterLook, KeyLook } from "./cluster-look.ts";
 import { consolePicture } from "./console-picture.ts";
+import { clockTime } from "./figures.ts";
 
 interface Parent {
   readonly children: ComponentChildren;
@@ -22,19 +24,44 @@ export function Dot({ colour }: { colour: string }) {
   return <i class="swatch" style={{ background: `var(${colour})` }} />;
 }
 
-export function Card({
-  title,
-  aside,
-  children,
-}: Parent & { title: string; aside?: ComponentChildren }) {
+interface CardProps extends Parent {
+  readonly title: string;
+  readonly aside?: string | undefined;
+  /** What the card shows, if it asks for that by itself. The card then says how old it is. */
+  readonly answer?: Answer<unknown> | undefined;
+  readonly isOld?: boolean;
+}
+
+export function Card({ title, aside, answer, isOld = false, children }: CardProps) {
+  const isBusy =
+    answer && answer.failure === undefined && (answer.value === undefined || answer.isPrevious);
+  const age = isBusy
+    ? "reading …"
+    : answer?.value !== undefined && `as of ${clockTime(answer.atMs)}`;
   return (
-    <section class="card" aria-label={title}>
+    <section
+      class={isOld || answer?.failure ? "card old" : "card"}
+      aria-label={title}
+      aria-busy={isBusy}
+    >
       <div class="bar">
         <h2>{title}</h2>
-        <span class="hint">{aside}</span>
+        <span class="hint">{[aside, age].filter(Boolean).join(" · ")}</span>
       </div>
+      {answer && <Failure answer={answer} />}
       {children}
     </section>
+  );
+}
+
+/** Says why there is no current answer. */
+export function Failure({ answer: { value, atMs, failure } }: { answer: Answer<unknown> }) {
+  if (failure === undefined) return null;
+  return (
+    <p role="alert">
+      {value !== undefined && `Not current: this is what was seen at ${clockTime(atMs)}. `}
+      {failure}
+    </p>
   );
 }
 
@@ -67,20 +94,17 @@ export function Table({
 
 export function Link({ to, children }: Parent & { to: ConsoleAddress }) {
   return (
-    <button type="button" class="to" onClick={() => go(to)}>
+    <a class="to" href={hashOf(to)}>
       {children}
-    </button>
+    </a>
   );
 }
 
-/** Says why there is no answer, or that it is on its way. */
-export function Awaited({ answer: { value, failure } }: { answer: Answer<unknown> }) {
-  if (failure !== undefined) return <p role="alert">{failure}</p>;
-  return value === undefined ? (
-    <p class="hint" role="status">
-      Reading …
-    </p>
-  ) : null;
+/** What the visitor types into a form. It begins anew whenever the address gives another value. */
+export function useDraft<T>(given: T): [T, (draft: T) => void] {
+  const [draft, setDraft] = useState(given);
+  useLayoutEffect(() => setDraft(given), [JSON.stringify(given)]);
+  return [draft, setDraft];
 }
 
 /** The nodes and their wires. With `found`, what each node has of that key. */

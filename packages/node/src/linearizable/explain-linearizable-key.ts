@@ -1,3 +1,4 @@
+import { compareBallots } from "@coterie/caspaxos";
 import { bytesEqual, type NodeId, type RowKey } from "@coterie/core";
 import type { LinearizableKey, LinearizableState } from "@coterie/quorum";
 import {
@@ -20,6 +21,8 @@ import {
 import { rowOf } from "../cluster/buckets/bucket-of-row.ts";
 import { explainTerms } from "../cluster/buckets/explain-terms.ts";
 import type { Core } from "../cluster/core/core.ts";
+import { siblingOf } from "../local/wire/content.ts";
+import { explainedValues } from "../local/wire/explained-values.ts";
 import { failure } from "../local/wire/failure.ts";
 import { encodingToWire } from "../local/wire/request-checks.ts";
 import type { ClusterLinearizableReplicas } from "./cluster-linearizable-replicas.ts";
@@ -46,6 +49,7 @@ export async function explainLinearizableKey(
   bucket: WireBucket,
   key: Uint8Array,
   group: Uint8Array | undefined,
+  valueBytesMax: number,
 ): Promise<ExplainKeyResponse> {
   const ring = cluster.ring.atHome(bucket.home);
   const { epoch, partitions } = ring.record;
@@ -59,24 +63,52 @@ export async function explainLinearizableKey(
     const read = await registers.read(first, clock.monotonicMs() + FATE_TIMEOUT_MS);
     return read.type === "ok" ? fateOf(read.state, attempt).type : "unknown";
   };
+  const proposals = new Map<NodeId, LinearizableProposal | undefined>();
   const viewOf = async (nodeId: NodeId): Promise<ReplicaView> => {
     const options = { epoch, deadlineMs: clock.monotonicMs() + ASK_TIMEOUT_MS };
     const told = await linearizableReplicas.readAccepted(nodeId, linearizableKey, "state", options);
-    if (told.type === "accepted")
+    if (told.type === "accepted") {
+      proposals.set(nodeId, told.accepted);
       return replicaView(nodeId, rowKey, told.accepted, askFate, bucket);
+    }
     if (told.type === "refused" && told.reason === "recovering") {
       return create(ReplicaViewSchema, { nodeId, recovering: true });
     }
     const error = failure(Error_Code.UNAVAILABLE, detailOf(told));
     return create(ReplicaViewSchema, { nodeId, error });
   };
+  const views = await Promise.all(ring.allPrimaries(partition, bucket.n).map(viewOf));
   return create(ExplainKeyResponseSchema, {
     token: rowKey.subarray(0, 8),
     partition,
     epoch,
     bucket,
     preferenceList: [...ring.ownersRing(bucket.n).preferenceList(partition)],
-    replicas: await Promise.all(ring.allPrimaries(partition, bucket.n).map(viewOf)),
+    replicas:
+      valueBytesMax === 0 ? views : withValues(views, proposals, clock.nowMs(), valueBytesMax),
+  });
+}
+
+/** A replica is behind if it has another version of the key than the one with the highest ballot. */
+function withValues(
+  views: readonly ReplicaView[],
+  proposals: ReadonlyMap<NodeId, LinearizableProposal | undefined>,
+  nowMs: number,
+  bytesMax: number,
+): ReplicaView[] {
+  const stateOf = (proposal: LinearizableProposal | undefined): LinearizableState | undefined =>
+    proposal && readableLinearizableState(proposal.state);
+  const accepted = [...proposals.values()].filter((each) => each !== undefined);
+  const newest = stateOf(accepted.sort((a, b) => compareBallots(b.ballot, a.ballot))[0]);
+  return views.map((view) => {
+    if (view.error !== undefined || view.recovering) return view;
+    const { content, version } = stateOf(proposals.get(view.nodeId)) ?? {};
+    const isLive = content !== undefined && (content.expiresAtMs ?? Infinity) > nowMs;
+    return {
+      ...view,
+      values: explainedValues(isLive ? [siblingOf(content, content.writtenAtMs)] : [], bytesMax),
+      behind: (content ?? newest?.content) !== undefined && version !== newest?.version,
+    };
   });
 }
 

@@ -57,9 +57,13 @@ export function readOf(
   }
   const versions = decodeVersions(encoded);
   return {
-    siblings: live(versions, nowMs).map((each) => siblingOf(each, timeOfWrite(each))),
+    siblings: liveSiblings(versions, nowMs),
     context: contextOf(versions, attemptedAgain, token),
   };
+}
+
+export function liveSiblings(versions: VersionSet, nowMs: number): Sibling[] {
+  return live(versions, nowMs).map((each) => siblingOf(each, timeOfWrite(each)));
 }
 
 /**

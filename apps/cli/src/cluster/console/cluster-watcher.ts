@@ -26,20 +26,24 @@ import { clusterAddresses } from "../../shared/connection/cluster-address.ts";
 import { type Admin, ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
 import type { ClusterOptions } from "../../shared/connection/cluster-options.ts";
 import { bucketToJson } from "../../shared/output/bucket-text.ts";
-import { disagreementInWords, hearsMajority } from "../other-views.ts";
+import type { Terminal } from "../../shared/output/terminal.ts";
+import { hearsMajority } from "../other-views.ts";
 import { avoidanceInWords, isAvoidedForLong } from "../status/avoided-nodes.ts";
 import { capacityInWords } from "../status/capacity-text.ts";
 import { CONSUMER_COLUMNS, consumerProblem, consumerRow } from "../status/consumer-text.ts";
-import { byId } from "../status/node-status.ts";
+import { byId, problemsOf } from "../status/node-status.ts";
 import { type Ranked, type Ranking, readTop, type Top } from "../status/read-top.ts";
 import { REGION_COLUMNS, regionRow, regionStatus } from "../status/region-status.ts";
 import { survivalInWords } from "../status/survival-text.ts";
+import { nextStepsInWords, outagesInWords } from "../status/verdict.ts";
 import { nameOf } from "./stored-text.ts";
 
 /** This many nodes are asked for their own view. In larger clusters, these speak for all. */
 const VIEWS_MAX = 9;
 /** How long one node may take. Nodes ask one another for a second before they answer. */
 const VIEW_MS = 2_000;
+/** For its advice, a node asks the others twice. */
+const ADVICE_MS = 2 * VIEW_MS;
 /** This many hints of a node are read to learn for whom they are. */
 const HINTS_READ = 20;
 const REPLICAS = 3;
@@ -60,6 +64,7 @@ interface View {
 /** Looks at a real cluster again and again, through the eyes of several of its nodes. It only reads. */
 export class ClusterWatcher {
   readonly #options: ClusterOptions;
+  readonly #terminal: Pick<Terminal, "env">;
   readonly #cluster: ClusterAdmin;
   readonly #given: readonly string[];
   readonly #clients = new Map<string, Admin>();
@@ -70,24 +75,26 @@ export class ClusterWatcher {
   /** When each address was last found silent. */
   readonly #silentAtMs = new Map<string, number>();
   #clusterId = "";
-  /** These two stay as they were if a call fails. */
+  /** These two stay as they were if a call fails, and the look says so. */
   #placed: GetRingResponse | undefined;
   #listed: ListBucketsResponse | undefined;
 
-  constructor(options: ClusterOptions) {
+  constructor(options: ClusterOptions, terminal: Pick<Terminal, "env">) {
+    this.#terminal = terminal;
     this.#options = options;
     this.#cluster = new ClusterAdmin(options);
     this.#given = clusterAddresses(options.cluster);
   }
 
   /** `reports` has what each node says of itself. Throws `CliError` if no node answers. */
-  async look(): Promise<{ look: ClusterLook; reports: NodeStatus[] }> {
+  async look(): Promise<{ look: ClusterLook; reports: NodeStatus[]; seenAtMs: number }> {
     let seen = await this.#views();
     if (seen.size === 0) {
       // The same request as of every other command, which says why there is no answer.
       this.#learnAddresses(await new ClusterAdmin(this.#options).ask("getStatus", {}));
       seen = await this.#views();
     }
+    const seenAtMs = Date.now();
     const views = [...seen.values()];
     if (views.length === 0) throw new CliError("unavailable", "no node has answered in time");
     // A node that was cut off knows an older ring.
@@ -102,7 +109,7 @@ export class ClusterWatcher {
     const isSameCluster = this.#clusterId === toHex(status.clusterId);
     this.#clusterId = toHex(status.clusterId);
     const [change, placed, repairs, listed, top, surveyed] = await Promise.all([
-      admin.getRingChange({}, call),
+      admin.getRingChange({ advice: true }, { ...call, timeoutMs: ADVICE_MS }),
       this.#placed?.epoch === status.epoch && isSameCluster
         ? undefined
         : admin.getRing({ n: REPLICAS, withPartitions: true }, call),
@@ -116,18 +123,34 @@ export class ClusterWatcher {
     const owners = this.#placed?.owners ?? [];
     const shares = new Map(owners.map(({ id, share }) => [id, share]));
     const reports = status.nodes.map((node) => reportOf(node, seen));
-    const cutOff = status.nodes.flatMap(({ id, uptimeMs }) =>
-      uptimeMs === 0 && seen.has(id) ? id : [],
+    const cutOff = status.nodes.flatMap(({ id, owner, uptimeMs }) =>
+      owner && uptimeMs === 0 && seen.has(id) ? id : [],
     );
-    const split = cutOff.length > 0 ? [`${disagreementInWords(status.answeredBy, cutOff)}.`] : [];
+    const ring = change.type === "ok" ? change.response : undefined;
+    const parts = {
+      "ring changes": change,
+      "the ring": placed,
+      repairs,
+      buckets: listed,
+      consumers: surveyed,
+    };
     const look: ClusterLook = {
+      outages: outagesInWords(status, this.#listed?.buckets ?? [], cutOff),
+      advice: nextStepsInWords(this.#terminal, this.#options, status, {
+        ring,
+        placed: this.#placed,
+        cutOff,
+      }),
+      gaps: Object.entries(parts).flatMap(([part, result]) =>
+        result?.type === "failed" ? `There is no news of ${part}: ${result.error.message}` : [],
+      ),
       nodes: status.nodes.map((node, index) => ({
         ...nodeLook(node, seen, shares.get(node.id) ?? 0),
         avoided: avoidanceInWords(reports[index]!, reports),
         isAvoidedForLong: isAvoidedForLong(reports[index]!, reports),
       })),
       links: views.flatMap((view) => linksOf(view.status)),
-      ring: ringLook(status, change.type === "ok" ? change.response.state : undefined),
+      ring: ringLook(status, ring?.state),
       repair: repairLook(repairs.type === "ok" ? repairs.response.nodes : []),
       buckets: this.#listed ? bucketLooks(this.#listed) : [],
       top: top.type === "ok" ? topLook(top.response) : top.error.message,
@@ -137,10 +160,10 @@ export class ClusterWatcher {
       },
       consumers: surveyed.type === "ok" ? consumersLook(surveyed.response) : undefined,
       atCapacity: capacityInWords(reports),
-      survival: [...split, ...survivalInWords(status)],
+      survival: survivalInWords(status),
       placements: this.#placed && placementLooks(this.#placed),
     };
-    return { look, reports };
+    return { look, reports, seenAtMs };
   }
 
   /** The options with the nodes that have answered last. The ones that the user has named may be down by now. */
@@ -261,11 +284,10 @@ function nodeLook(node: NodeStatus, views: ReadonlyMap<string, View>, share: num
     hints: told.hints,
     hintsFor: views.get(id)?.hintsFor ?? [],
     recoveringPartitions: told.recoveringPartitions,
-    recoveryWaitsFor: told.recoveryWaitsFor,
     degraded: told.degraded,
     unrepairedMs: told.unrepairedMs,
     repairFailure: told.repairFailure,
-    suspectRows: told.suspectRows,
+    problems: told.uptimeMs > 0 ? problemsOf(told) : [node.nameFault ?? []].flat(),
   };
 }
 
@@ -301,7 +323,7 @@ function ringLook(
   return {
     epoch,
     partitions,
-    phase: state?.phase ?? "stable",
+    phase: state?.phase ?? "phase unknown",
     change: id === "" ? undefined : { kind, nodes, copied, toCopy, isPaused, isAborting },
     blockers: (state?.blockers ?? []).map(({ node, reason }) => ({ node, reason })),
     rivals: state?.rivals ?? [],

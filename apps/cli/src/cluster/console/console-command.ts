@@ -18,7 +18,7 @@ export function define(command: Command, terminal: Terminal): void {
     .option("--port <port>", "port on 127.0.0.1. 0 picks a free one", wholeNumber(0, 65_535), PORT)
     .option("--no-open", "do not open the browser")
     .action(async (options) => {
-      const watcher = new ClusterWatcher({ ...options, timeoutMs: ANSWER_MS });
+      const watcher = new ClusterWatcher({ ...options, timeoutMs: ANSWER_MS }, terminal);
       const recorder = new ClusterRecorder(watcher);
       const browser = new DataBrowser(() => watcher.reachable);
       const end = new AbortController();
@@ -63,8 +63,7 @@ export function define(command: Command, terminal: Terminal): void {
                   asked.getAll("equals"),
                 ),
               ),
-              "key.json": forOwner((asked) => browser.explain(placeIn(asked))),
-              "value.json": forOwner((asked) => browser.read(placeIn(asked))),
+              "key.json": forOwner((asked) => browser.inspect(placeIn(asked))),
               "download.json": forOwner((asked) =>
                 browser.download(placeIn(asked), asked.get("digest") ?? ""),
               ),

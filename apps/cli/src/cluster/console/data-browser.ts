@@ -1,18 +1,23 @@
 import { createHash } from "node:crypto";
-import type { LiveGroup, RawBucket, RawEntry, RawRead } from "@coterie/client";
+import type { LiveGroup, RawBucket, RawEntry, RawRead, RawValue } from "@coterie/client";
 import { toHex } from "@coterie/core";
-import type { KeyLook, KeyPage, KeyRow, ValueLook } from "@coterie/lab/console";
+import type { KeyLook, KeyPage, KeyRow, ReplicaLook, ValueLook } from "@coterie/lab/console";
+import { Encoding, type ReplicaView } from "@coterie/wire";
 import { CliError } from "../../cli-error.ts";
 import { ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
 import type { ClusterOptions } from "../../shared/connection/cluster-options.ts";
 import { withExistingBucket } from "../../shared/connection/with-store.ts";
 import { adviceOnTypes, fieldValue } from "../../shared/input/field-value.ts";
 import { transactionsInWords } from "../transaction-text.ts";
-import { nameOf, previewOf, textOf } from "./stored-text.ts";
+import { nameOf, previewOf, TEXT_BYTES_MAX, textOf } from "./stored-text.ts";
 
 const PAGE_ROWS = 20;
 /** A count grows with its keys, and a search by prefix with the groups. Neither may run on when its user has gone. */
 const SEARCH_MS = 20_000;
+const ENCODINGS: Partial<Record<Encoding, RawValue["encoding"]>> = {
+  [Encoding.JSON]: "json",
+  [Encoding.UTF8]: "utf8",
+};
 
 interface BucketOrGroup {
   readonly bucket: string;
@@ -73,55 +78,34 @@ export class DataBrowser {
     });
   }
 
-  async read(place: BrowsedKey): Promise<ValueLook> {
-    const { siblings, version } = await this.#get(place);
-    return {
-      version,
-      siblings: siblings.map((sibling) => ({
-        ...textOf(sibling),
-        digest: digestOf(sibling.bytes),
-        bytes: sibling.bytes.length,
-        writtenAtMs: sibling.writtenAtMs,
-        expiresAtMs: sibling.expiresAtMs,
-      })),
-    };
-  }
-
-  /** All bytes of the sibling that `read` has shown, in base64. */
+  /** All bytes of the sibling that `inspect` has shown, in base64. */
   async download(place: BrowsedKey, digest: string): Promise<string> {
     const found = (await this.#get(place)).siblings.find(({ bytes }) => digestOf(bytes) === digest);
-    if (found === undefined)
-      throw new CliError("not_found", "the value has changed: read it again");
+    if (found === undefined) throw new CliError("not_found", "the value has just changed");
     return Buffer.from(found.bytes).toString("base64");
   }
 
-  async explain({ bucket, group, key }: BrowsedKey): Promise<KeyLook> {
-    const request = group === undefined ? { bucket, key } : { bucket, groupedKey: { group, key } };
-    const cluster = new ClusterAdmin(this.#options());
-    const explained = await cluster.ask("explainKey", request);
-    return {
-      bucket,
-      key: nameOf(key).text,
-      ...(group && { group: nameOf(group).text }),
-      partition: explained.partition,
-      primaries: explained.replicas.map(({ nodeId }) => nodeId),
-      replicas: explained.replicas.map((view) => ({
-        node: view.nodeId,
-        error: view.error?.message ?? "",
-        isRecovering: view.recovering,
-        keptBecause: view.keptBecause,
-        transactions: transactionsInWords(view),
-        versions: view.versions.map(
-          ({ operationId, version, tombstone, valueBytes, writtenAtMs }) => ({
-            operation: toHex(operationId),
-            version,
-            isDeleted: tombstone,
-            valueBytes,
-            writtenAtMs,
-          }),
-        ),
-      })),
-    };
+  /**
+   * What each replica has of a key, and what a read returns. A read would repair a replica that is behind before the
+   * visitor has seen it. So there is none while another replica has all writes, and can give the value.
+   */
+  async inspect(place: BrowsedKey): Promise<KeyLook> {
+    const { bucket, group, key } = place;
+    const { partition, replicas: views } = await new ClusterAdmin(this.#options()).ask(
+      "explainKey",
+      {
+        bucket,
+        ...(group === undefined ? { key } : { groupedKey: { group, key } }),
+        valueBytesMax: TEXT_BYTES_MAX,
+      },
+    );
+    const replicas = views.map(replicaLook);
+    const newest = replicas.find(({ values, isBehind }) => values !== undefined && !isBehind);
+    const value =
+      newest !== undefined && replicas.some(({ isBehind }) => isBehind)
+        ? { siblings: newest.values!, replica: newest.node }
+        : await this.#get(place).then(valueLook, ({ message }: Error) => message);
+    return { partition, replicas, value };
   }
 
   #get(place: BrowsedKey): Promise<RawRead> {
@@ -157,6 +141,41 @@ export class DataBrowser {
       use(group === undefined ? bucket : bucket.group(group)),
     );
   }
+}
+
+function valueLook({ siblings, version, receipt }: RawRead): ValueLook {
+  return {
+    version,
+    isUnsure: !receipt.intersects,
+    siblings: siblings.map((sibling) => ({
+      ...textOf(sibling),
+      digest: digestOf(sibling.bytes),
+      bytes: sibling.bytes.length,
+      writtenAtMs: sibling.writtenAtMs,
+      expiresAtMs: sibling.expiresAtMs,
+    })),
+  };
+}
+
+function replicaLook(view: ReplicaView): ReplicaLook {
+  const values = view.values.map(({ beginning, bytes }) => {
+    const { value, encoding, writtenAtMs, expiresAtMs } = beginning!;
+    const text = textOf({ bytes: value, encoding: ENCODINGS[encoding] ?? "bytes" }, bytes);
+    return { ...text, bytes, writtenAtMs, expiresAtMs: expiresAtMs || undefined };
+  });
+  return {
+    node: view.nodeId,
+    error: view.error?.message ?? "",
+    isRecovering: view.recovering,
+    isBehind: view.behind ?? false,
+    values: view.behind === undefined ? undefined : values,
+    transactions: transactionsInWords(view),
+    versions: view.versions.map(({ operationId, version, tombstone }) => ({
+      operation: toHex(operationId),
+      version,
+      isDeleted: tombstone,
+    })),
+  };
 }
 
 function groupRow({ groupBytes }: LiveGroup): KeyRow {

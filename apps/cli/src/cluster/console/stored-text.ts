@@ -5,7 +5,7 @@ import type { Name, ValueText } from "@coterie/lab/console";
 import { isJson } from "../../shared/output/key-value-text.ts";
 import { visible, visibleLines } from "../../shared/output/visible.ts";
 
-const TEXT_BYTES_MAX = 16_384;
+export const TEXT_BYTES_MAX = 16_384;
 const BINARY_BYTES_MAX = 512;
 const PREVIEW_BYTES = 120;
 const BYTES_PER_LINE = 8;
@@ -14,7 +14,9 @@ const INDENTS_MAX = 16;
 export function nameOf(bytes: Uint8Array): Name {
   const buffer = Buffer.from(bytes);
   const text = isUtf8(bytes) ? visible(buffer.toString()) : `0x${buffer.toString("hex")}`;
-  return { text, base64: buffer.toString("base64url") };
+  return buffer.equals(Buffer.from(text))
+    ? { text }
+    : { text, base64: buffer.toString("base64url") };
 }
 
 export function previewOf(value: RawValue): string {
@@ -24,24 +26,24 @@ export function previewOf(value: RawValue): string {
   );
 }
 
-export function textOf(value: RawValue): ValueText {
+/** `length` is that of the whole value, if `value` has only its beginning. */
+export function textOf(value: RawValue, length = value.bytes.length): ValueText {
   const { bytes, encoding } = value;
-  if (!isText(value)) {
-    return {
-      format: "binary",
-      text: hexDump(bytes.subarray(0, BINARY_BYTES_MAX)),
-      isCut: bytes.length > BINARY_BYTES_MAX,
-    };
+  const isWhole = length === bytes.length;
+  if (!isText(value, isWhole)) {
+    const shown = bytes.subarray(0, BINARY_BYTES_MAX);
+    return { format: "binary", text: hexDump(shown), isCut: length > shown.length };
   }
   const begin = beginOf(bytes, TEXT_BYTES_MAX);
-  const isCut = bytes.length > TEXT_BYTES_MAX;
-  return encoding === "json" && isJson(Buffer.from(bytes).toString())
+  const isCut = !isWhole || length > TEXT_BYTES_MAX;
+  return encoding === "json" && (!isWhole || isJson(Buffer.from(bytes).toString()))
     ? { format: "JSON", text: visibleLines(indented(begin)), isCut }
     : { format: "text", text: visibleLines(begin), isCut };
 }
 
-function isText({ bytes, encoding }: RawValue): boolean {
-  return encoding !== "bytes" && isUtf8(bytes);
+/** A beginning may end within a character, so only its encoding can tell. */
+function isText({ bytes, encoding }: RawValue, isWhole = true): boolean {
+  return encoding !== "bytes" && (!isWhole || isUtf8(bytes));
 }
 
 /** Ends before a character that would be cut. */

@@ -29,7 +29,7 @@ export async function askCheckedAdvice(options: ClusterOptions): Promise<RingAdv
 
 /** The lines that lead to the next command. The harmless way comes first, and the cost before the command. */
 export function adviceInWords(
-  terminal: Terminal,
+  terminal: Pick<Terminal, "env">,
   options: ClusterOptions,
   advice: RingAdvice | undefined,
 ): string[] {

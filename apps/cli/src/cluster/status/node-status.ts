@@ -70,7 +70,7 @@ function needsAttention(node: NodeStatus, all: readonly NodeStatus[]): boolean {
 }
 
 /** What is wrong with a node, besides its state. */
-function problemsOf(node: NodeStatus): string[] {
+export function problemsOf(node: NodeStatus): string[] {
   const { recoveringPartitions, recoveryWaitsFor, suspectRows, diskFreeBytes, degraded } = node;
   const why = recoveryWaitsFor === "" ? "" : ` (${recoveryWaitsFor})`;
   return [

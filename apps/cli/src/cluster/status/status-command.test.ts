@@ -1,8 +1,9 @@
 import type { MessageInitShape } from "@bufbuild/protobuf";
-import type {
-  GetStatusResponseSchema,
-  NodeStatusSchema,
-  RingChangeStateSchema,
+import {
+  BucketMode,
+  type GetStatusResponseSchema,
+  type NodeStatusSchema,
+  type RingChangeStateSchema,
 } from "@coterie/wire";
 import { expect, test } from "vitest";
 import { askScriptedNode } from "../../../test/ask-scripted-node.ts";
@@ -389,3 +390,36 @@ test("status --json says of each node whether it is at its capacity", async () =
   });
   expect(nodes[1]).not.toHaveProperty("atCapacityMs");
 });
+
+const SLOPPY = { name: "carts", n: 3, r: 2, w: 2 };
+const LINEARIZABLE = { ...SLOPPY, name: "names", mode: BucketMode.LINEARIZABLE };
+
+test.each([
+  [1, 3, [SLOPPY, LINEARIZABLE], "Reads and writes fail: 1 of 3 owners answers."],
+  [1, 3, [], "Reads and writes fail: 1 of 3 owners answers."],
+  [
+    1,
+    3,
+    [SLOPPY, { name: "logs", r: 1, w: 1 }],
+    "Reads and writes of carts fail: 1 of 3 owners answers.",
+  ],
+  [2, 3, [SLOPPY, { name: "safe", r: 1, w: 3 }], "Writes of safe fail: 2 of 3 owners answer."],
+  [1, 1, [SLOPPY], "Reads and writes fail: 1 owner is too few."],
+  [2, 5, [SLOPPY], "Strict and linearizable requests fail for keys that lack a majority."],
+  [1, 3, [LINEARIZABLE], "Strict and linearizable requests fail for keys that lack a majority."],
+  [2, 3, [SLOPPY], "1 of 3 nodes needs attention: n3"],
+])(
+  "if %d of %d owners answer, status first says which requests fail: %#",
+  async (up, owners, buckets, first) => {
+    const nodes = Array.from({ length: owners }, (_, i) => ({
+      id: `n${i + 1}`,
+      ...(i < up ? { owner: true, ...lives } : dead),
+    }));
+    const margins = [{ partitionsWithoutMajority: owners - up >= 2 ? 1 : 0 }];
+    const { stdout } = await askScriptedNode(["status"], {
+      getStatus: async () => ({ nodes, margins }),
+      listBuckets: async () => ({ buckets }),
+    });
+    expect(stdout.split("\n")[0]).toBe(first);
+  },
+);

@@ -1,36 +1,23 @@
 import type { Command } from "@commander-js/extra-typings";
 import { epochWarning, nodesInWords, toHex } from "@coterie/core";
-import type {
-  GetRingChangeResponse,
-  GetRingResponse,
-  GetStatusResponse,
-  NodeStatus,
-  RingChangeState,
-} from "@coterie/wire";
+import type { GetRingResponse, GetStatusResponse, NodeStatus } from "@coterie/wire";
 import { ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../../shared/connection/cluster-options.ts";
 import { commandToPaste } from "../../shared/connection/command-to-paste.ts";
 import { ifAnswered } from "../../shared/connection/passing-errors.ts";
 import { durationToText, table } from "../../shared/output/table.ts";
 import { colors, print, printJson, type Terminal } from "../../shared/output/terminal.ts";
-import {
-  disagreementInWords,
-  hearsMajority,
-  minorityInWords,
-  viewsOfUnheard,
-} from "../other-views.ts";
-import { adviceInWords } from "../ring/advice.ts";
+import { hearsMajority, minorityInWords, viewsOfUnheard } from "../other-views.ts";
 import { whyTooFewPartitions } from "../ring/partition-count.ts";
-import { emptyVolumeFor, isPod } from "../ring/pods.ts";
-import { stateInWords } from "../ring/state-text.ts";
 import { linkingInWords, upgradeAdvice } from "../upgrade-text.ts";
 import { avoidanceInWords, avoidanceOf } from "./avoided-nodes.ts";
 import { capacityInWords } from "./capacity-text.ts";
 import { consumerProblem } from "./consumer-text.ts";
-import { GONE, hasAnswered } from "./node-silence.ts";
+import { hasAnswered } from "./node-silence.ts";
 import { byId, headline, nodeSummary, nodeTable } from "./node-status.ts";
 import { REGION_COLUMNS, type RegionStatus, regionRow, regionStatus } from "./region-status.ts";
 import { cellStatus, survivalInWords } from "./survival-text.ts";
+import { type Circumstances, nextStepsInWords, outagesInWords } from "./verdict.ts";
 
 /** More nodes get a summary in place of a row for each. */
 const LISTED_MAX = 12;
@@ -44,16 +31,19 @@ export function define(command: Command, terminal: Terminal): void {
     const { nodes } = response;
     const cluster = new ClusterAdmin(asked, "quick");
     const hasRegions = nodes.some(({ region }) => region);
-    const listed = hasRegions ? await cluster.ask("listBuckets", {}) : undefined;
+    const asking = hasRegions || !options.json ? cluster.ask("listBuckets", {}) : undefined;
+    // Without the buckets, the table of regions would understate what a loss costs.
+    const listed = await (hasRegions ? asking : asking && ifAnswered(asking));
     const regions = regionStatus(nodes, listed?.buckets);
     if (options.json) return printJson(terminal, statusToJson(response, regions, cutOff));
     nodes.sort(byId);
+    for (const outage of outagesInWords(response, listed?.buckets ?? [], cutOff))
+      print(terminal, colors(terminal).red(`${outage}.`));
     for (const line of [headline(terminal, nodes), ...silentZones(nodes, placed?.owners)])
       if (line !== undefined) print(terminal, line);
     const capacity = capacityInWords(nodes);
     if (capacity !== undefined) print(terminal, colors(terminal).yellow(capacity));
-    const hasZones = placed?.owners.some(({ zone }) => zone !== "") ?? false;
-    printStatus(terminal, options, response, regions, { ring, hasZones, cutOff });
+    printStatus(terminal, options, response, regions, { ring, placed, cutOff });
     if (minority !== undefined) print(terminal, colors(terminal).yellow(minorityInWords(minority)));
     const surveyed = await ifAnswered(cluster.ask("listConsumers", { recent: true }));
     const [problem, ...more] =
@@ -108,13 +98,6 @@ async function look(options: ClusterOptions) {
     .filter(({ id, owner, uptimeMs }) => owner && uptimeMs === 0 && running.includes(id))
     .map(({ id }) => id);
   return { response, ring, placed, cutOff, asked, minority: better && first[0] };
-}
-
-/** What the advice depends on, besides the nodes. */
-interface Circumstances {
-  readonly ring: GetRingChangeResponse | undefined;
-  readonly hasZones: boolean;
-  readonly cutOff: readonly string[];
 }
 
 function statusToJson(
@@ -232,7 +215,8 @@ function printStatus(
     print(terminal, `\n${table(terminal, REGION_COLUMNS, regions.map(regionRow))}`);
   if (nodes.filter(({ owner }) => owner).length > 1)
     for (const line of survivalInWords(response)) print(terminal, line);
-  for (const line of advice(terminal, options, response, circumstances)) print(terminal, line);
+  for (const line of nextStepsInWords(terminal, options, response, circumstances))
+    print(terminal, line);
   const upgrade = upgradeAdvice(response, (...words) => commandToPaste(terminal, words, options));
   if (upgrade !== undefined) print(terminal, upgrade);
   for (const { id, lagMs, hasMark, silentMs } of response.followers) {
@@ -267,56 +251,4 @@ function printStatus(
     terminal,
     dim(`${where}; answered by ${answeredBy}${isListed ? "" : "; --all lists every node"}`),
   );
-}
-
-/**
- * What an operator can do about nodes whose state does not change by itself. Only one ring change can run at a time, so
- * another one is proposed only if it is certain that none is in progress.
- */
-function advice(
-  terminal: Terminal,
-  options: ClusterOptions,
-  { nodes, answeredBy }: GetStatusResponse,
-  { ring, hasZones, cutOff }: Circumstances,
-): string[] {
-  const { state } = ring ?? {};
-  const given = state === undefined ? [] : givenUp(state);
-  // A node that answers has an uptime. Others may still consider it gone if it has just come back.
-  const gone = nodes.filter((node) => node.owner && GONE.has(node.state) && node.uptimeMs === 0);
-  const awaited = gone.filter(
-    ({ id, nameFault }) => !given.includes(id) && !cutOff.includes(id) && nameFault === undefined,
-  );
-  const lines = regionStatus(nodes)
-    .filter(({ answering }) => answering === 0)
-    .map(({ name }) => `Region ${name} is cut off or down. It catches up when it returns.`);
-  const idle = nodes.filter((node) => !node.owner && node.state === "alive" && node.hints === 0);
-  if (state?.id) {
-    const see = commandToPaste(terminal, ["ring", "status"], options);
-    lines.push(`Ring change in progress: ${stateInWords(state)}. See ${see}`);
-  } else if (state !== undefined && idle.length > 0 && gone.length === 0) {
-    const ids = idle.map(({ id }) => id);
-    const where = nodes.some(({ region }) => region) ? ["--region", "REGION"] : [];
-    const named = hasZones ? ids.map((id) => `${id}:ZONE`) : ids;
-    const join = commandToPaste(terminal, ["ring", "join", ...named], options, where);
-    lines.push(`To store data on ${nodesInWords(ids)}, too: ${join}`);
-  }
-  const isSplit = cutOff.some((id) => !given.includes(id));
-  if (isSplit) lines.push(`${disagreementInWords(answeredBy, cutOff)}.`);
-  const wayOut =
-    isSplit || awaited.some(isPod) ? [] : adviceInWords(terminal, options, ring?.advice);
-  if (wayOut.length > 0 || awaited.length === 0) return [...lines, ...wayOut];
-  const ids = nodesInWords(awaited.map(({ id }) => id));
-  const pod = awaited.find(isPod);
-  if (pod === undefined) return [...lines, `Start ${ids} again.`];
-  const volume = awaited.length === 1 ? "its volume" : `a volume, such as that of ${pod.id},`;
-  return [
-    ...lines,
-    `Kubernetes starts ${ids} again. If ${volume} is lost: ${emptyVolumeFor(pod.id)}`,
-  ];
-}
-
-/** The nodes that the change treats as lost for ever. */
-function givenUp({ kind, nodes }: RingChangeState): readonly string[] {
-  if (kind === "remove") return nodes;
-  return kind === "replace" ? nodes.filter((_, i) => i % 2 === 0) : [];
 }

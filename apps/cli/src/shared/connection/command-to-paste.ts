@@ -7,7 +7,7 @@ import { type ClusterOptions, DEFAULT_CLUSTER } from "./cluster-options.ts";
  * arguments, and `flags` its options. If no shell can pass one of them, the line is a comment that says so.
  */
 export function commandToPaste(
-  terminal: Terminal,
+  terminal: Pick<Terminal, "env">,
   words: readonly string[],
   options?: ClusterOptions,
   flags: readonly string[] = [],

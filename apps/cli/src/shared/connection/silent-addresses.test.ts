@@ -42,7 +42,7 @@ test("a command finds the node that answers behind 33 silent addresses", async (
 }, 60_000);
 
 test("so does the console", async () => {
-  const watcher = new ClusterWatcher({ cluster: addresses.join(), timeoutMs: 20_000 });
+  const watcher = new ClusterWatcher({ cluster: addresses.join(), timeoutMs: 20_000 }, process);
   const { look } = await watcher.look().finally(() => watcher.close());
   expect(look.nodes.filter(({ isAnswering }) => isAnswering)).toMatchObject([{ id: "n33" }]);
 }, 60_000);

@@ -44,7 +44,7 @@ export function colors(
 }
 
 /** How the user has called this program, for commands that can be pasted. */
-export function programName({ env }: Terminal): string {
+export function programName({ env }: Pick<Terminal, "env">): string {
   const throughNpm = env["npm_command"] !== undefined || env["npm_lifecycle_event"] !== undefined;
   return throughNpm ? "npx coterie" : "coterie";
 }

@@ -1,52 +1,64 @@
-import { useState } from "preact/hooks";
-import { type ConsoleAddress, go } from "../address.ts";
-import { pathOf, useAnswer } from "../ask.ts";
+import { useMutation } from "@tanstack/preact-query";
+import { type ConsoleAddress, go, queryOf } from "../address.ts";
+import { type Answer, useAnswer } from "../answer.ts";
+import { ask } from "../ask.ts";
 import type { KeyPage, KeyRow, Name } from "../cluster-look.ts";
-import { size } from "../figures.ts";
+import { clockTime, size } from "../figures.ts";
 import { count } from "../news.ts";
-import { Awaited, Card, Link, Table } from "../parts.tsx";
+import { Card, Link, Table, useDraft } from "../parts.tsx";
+
+const PAUSE_MS = 3_000;
+/** A search may be much work for the nodes. So the pause behind it is this many times as long as it took. */
+const PAUSE_FACTOR = 3;
+
+export function useKeyPage(path: string | undefined): Answer<KeyPage> {
+  return useAnswer(path, { pauseMs: (tookMs) => Math.max(PAUSE_MS, PAUSE_FACTOR * tookMs) });
+}
 
 /** One page of the keys of a bucket or a group, or of the groups of a bucket. */
 export function Keys({ at }: { at: ConsoleAddress }) {
   const { bucket, group, prefix, groupPrefix, pages = [] } = at;
-  const listing = { bucket, group, prefix, groupPrefix };
-  const path = pathOf("keys.json", { ...listing, ...pages.at(-1) });
-  const answer = useAnswer<KeyPage>(path);
+  const listing = queryOf({ bucket, group, prefix, groupPrefix });
+  const answer = useKeyPage(`keys.json?${listing}&${pages.at(-1) ?? ""}`);
   const { rows, hasMore = false } = answer.value ?? {};
-  const next = (): void => {
-    const last = rows!.at(-1)!;
-    go({ ...at, pages: [...pages, { after: last.name, afterGroup: groupOf(last) }] });
-  };
+  const last = hasMore && !answer.isPrevious ? rows?.at(-1) : undefined;
+  const next = last && queryOf({ after: last.name, afterGroup: groupOf(last) });
   const [thing, start] = groupPrefix === undefined ? ["key", prefix] : ["group", groupPrefix];
-  const countPath = pathOf("count.json", listing);
+  const none = start ? `No ${thing} begins with “${start}”.` : `There are no ${thing}s here.`;
+  const isPaged = hasMore || pages.length > 0;
   return (
-    <Card title={thing === "key" ? "Keys" : "Groups"} aside="in the order of their bytes">
-      <Finder key={path} at={at} />
-      <Awaited answer={answer} />
-      {rows?.length === 0 && (
-        <p class="hint">
-          {start ? `No ${thing} begins with “${start}”.` : `There are no ${thing}s here.`}
-        </p>
-      )}
-      {rows?.[0] && <Rows rows={rows} at={at} />}
-      {(hasMore || pages.length > 0) && (
+    <Card
+      title={thing === "key" ? "Keys" : "Groups"}
+      aside="in the order of their bytes"
+      answer={answer}
+    >
+      <Finder at={at} />
+      <div class={isPaged ? "paged" : ""}>
+        {rows?.length === 0 && !answer.isPrevious && (
+          <p class="hint">{pages.length > 0 ? `There are no more ${thing}s.` : none}</p>
+        )}
+        {rows?.[0] && <Rows rows={rows} at={at} />}
+      </div>
+      {isPaged && (
         <p class="fields">
-          <button
-            type="button"
-            class="act"
-            disabled={pages.length === 0}
-            onClick={() => go({ ...at, pages: pages.slice(0, -1) })}
-          >
+          <Turn to={pages.length > 0 ? { ...at, pages: pages.slice(0, -1) } : undefined}>
             Previous
-          </button>
+          </Turn>
           <span class="hint">Page {pages.length + 1}</span>
-          <button type="button" class="act" disabled={!hasMore} onClick={next}>
-            Next
-          </button>
+          <Turn to={next ? { ...at, pages: [...pages, next] } : undefined}>Next</Turn>
         </p>
       )}
-      <Counter key={countPath} path={countPath} />
+      <Counter key={listing} listing={listing} />
     </Card>
+  );
+}
+
+/** A button with the attribute `disabled` would lose the focus. */
+function Turn({ to, children }: { to: ConsoleAddress | undefined; children: string }) {
+  return (
+    <button type="button" class="act" aria-disabled={!to} onClick={() => to && go(to)}>
+      {children}
+    </button>
   );
 }
 
@@ -60,7 +72,7 @@ export function Rows({ rows, at }: { rows: readonly KeyRow[]; at: ConsoleAddress
   return (
     <Table words={hasKeys ? ["key", "value"] : ["group"]} figures={hasKeys ? ["size"] : []}>
       {rows.map((row) => (
-        <Row key={`${groupOf(row)?.base64} ${row.name.base64}`} row={row} at={at} />
+        <Row key={queryOf({ group: groupOf(row), name: row.name })} row={row} at={at} />
       ))}
     </Table>
   );
@@ -90,28 +102,30 @@ function Row({ row, at }: { row: KeyRow; at: ConsoleAddress }) {
   );
 }
 
-/** A count reads all keys, so it waits for the visitor to ask. */
-function Counter({ path }: { path: string }) {
-  const [presses, setPresses] = useState(0);
+/** A count reads all keys. So it waits for the visitor to ask, and says when that was. */
+function Counter({ listing }: { listing: string }) {
+  const { mutate, data, error, isPending, submittedAt } = useMutation({
+    mutationFn: () => ask<number>(`count.json?${listing}`),
+    networkMode: "always",
+  });
   return (
     <div class="fields">
-      <button type="button" class="act" onClick={() => setPresses(presses + 1)}>
+      <button type="button" class="act" onClick={() => mutate()}>
         Count the keys
       </button>
-      {presses > 0 && <Counted key={presses} path={path} />}
+      {isPending && <span class="hint">Counting …</span>}
+      {data !== undefined && <output>{count(data, "key")}</output>}
+      {error && <p role="alert">{error.message}</p>}
+      {submittedAt > 0 && !isPending && <span class="hint">at {clockTime(submittedAt)}</span>}
     </div>
   );
 }
 
-function Counted({ path }: { path: string }) {
-  const answer = useAnswer<number>(path);
-  if (answer.value === undefined) return <Awaited answer={answer} />;
-  return <output>{count(answer.value, "key")}</output>;
-}
-
+/** Enter searches by prefix. A key or a group with exactly that name is the first row then. */
 function Finder({ at }: { at: ConsoleAddress }) {
-  const [group, setGroup] = useState(at.groupPrefix ?? "");
-  const [text, setText] = useState(at.prefix ?? "");
+  const [group, setGroup] = useDraft(at.group === undefined ? (at.groupPrefix ?? "") : "");
+  const [text, setText] = useDraft(at.prefix ?? "");
+  const groups = { tab: at.tab, bucket: at.bucket, groupPrefix: group };
   const within = {
     tab: at.tab,
     bucket: at.bucket,
@@ -122,7 +136,7 @@ function Finder({ at }: { at: ConsoleAddress }) {
       class="fields"
       onSubmit={(event) => {
         event.preventDefault();
-        go(text === "" ? within : { ...within, key: { text } });
+        go(group !== "" && text === "" ? groups : { ...within, prefix: text || undefined });
       }}
     >
       {at.group === undefined && (
@@ -140,17 +154,17 @@ function Finder({ at }: { at: ConsoleAddress }) {
         onInput={({ currentTarget }) => setText(currentTarget.value)}
       />
       <button type="submit" class="act">
-        Open
-      </button>
-      <button type="button" class="act" onClick={() => go({ ...within, prefix: text })}>
         Search by prefix
       </button>
+      <button
+        type="button"
+        class="act"
+        onClick={() => go({ ...within, key: text ? { text } : undefined })}
+      >
+        Open
+      </button>
       {at.group === undefined && (
-        <button
-          type="button"
-          class="act"
-          onClick={() => go({ tab: at.tab, bucket: at.bucket, groupPrefix: group })}
-        >
+        <button type="button" class="act" onClick={() => go(groups)}>
           List groups
         </button>
       )}

@@ -1,9 +1,8 @@
-import { useState } from "preact/hooks";
-import type { ConsoleAddress } from "../address.ts";
-import { pathOf, useAnswer } from "../ask.ts";
+import { type ConsoleAddress, go, queryOf } from "../address.ts";
+import type { Answer } from "../answer.ts";
 import type { KeyPage } from "../cluster-look.ts";
-import { Awaited, Card } from "../parts.tsx";
-import { Rows } from "./keys.tsx";
+import { Card, useDraft } from "../parts.tsx";
+import { Rows, useKeyPage } from "./keys.tsx";
 
 /** Finds keys of a bucket by one of its indexes. */
 export function Query({
@@ -15,19 +14,22 @@ export function Query({
   name: string;
   fields: readonly string[];
 }) {
-  const [words, setWords] = useState(fields.map(() => ""));
-  // `reloads` counts, so that the same query is asked anew.
-  const [asked, setAsked] = useState<{ path: string; reloads: number }>();
+  const isAsked = at.index === name;
+  const [words, setWords] = useDraft(fields.map((_, i) => (isAsked && at.equals?.[i]) || ""));
+  const query = queryOf({ bucket: at.bucket, index: name, equals: at.equals });
+  const answer = useKeyPage(isAsked ? `query.json?${query}` : undefined);
   return (
-    <Card title={`Index ${name}`} aside="in the order of its fields">
+    <Card
+      title={`Index ${name}`}
+      aside="in the order of its fields"
+      answer={isAsked ? answer : undefined}
+    >
       <form
         class="fields"
         onSubmit={(event) => {
           event.preventDefault();
           const equals = words.slice(0, words.findLastIndex((word) => word !== "") + 1);
-          const path = pathOf("query.json", { bucket: at.bucket, index: name });
-          const values = new URLSearchParams(equals.map((word) => ["equals", word]));
-          setAsked({ path: `${path}&${values}`, reloads: (asked?.reloads ?? 0) + 1 });
+          go({ ...at, index: name, equals });
         }}
       >
         {fields.map((field, place) => (
@@ -43,18 +45,16 @@ export function Query({
           Find
         </button>
       </form>
-      {asked && <Matches key={asked.reloads} at={at} path={asked.path} />}
+      {isAsked && <Matches at={at} answer={answer} />}
     </Card>
   );
 }
 
-function Matches({ at, path }: { at: ConsoleAddress; path: string }) {
-  const answer = useAnswer<KeyPage>(path);
+function Matches({ at, answer }: { at: ConsoleAddress; answer: Answer<KeyPage> }) {
   const { rows, hasMore, advice } = answer.value ?? {};
   return (
     <>
-      <Awaited answer={answer} />
-      {rows?.length === 0 && <p class="hint">No value matches. {advice}</p>}
+      {rows?.length === 0 && !answer.isPrevious && <p class="hint">No value matches. {advice}</p>}
       {rows?.[0] && <Rows rows={rows} at={at} />}
       {hasMore && <p class="hint">These are the first ones. “coterie query” prints all.</p>}
     </>

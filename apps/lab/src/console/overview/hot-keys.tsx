@@ -26,9 +26,7 @@ function Ranking({ title, top, ranking }: { title: string; top: TopLook; ranking
       {entries.length > 0 ? (
         <Table words={["key, group or partition"]} figures={["requests", "share"]}>
           {entries.map((entry) => (
-            <tr
-              key={[entry.partition, entry.bucket, entry.group?.base64, entry.key?.base64].join()}
-            >
+            <tr key={JSON.stringify([entry.partition, entry.bucket, entry.group, entry.key])}>
               <td class="wide">
                 <Subject entry={entry} />
               </td>

@@ -254,11 +254,11 @@ export class OperatorService {
     if (refusal !== undefined) return refusal;
     const linearizable = this.#parts.linearizableBuckets.describe(name);
     if (linearizable !== undefined)
-      return explainLinearizableKey(this.#parts, linearizable, key, group);
+      return explainLinearizableKey(this.#parts, linearizable, key, group, request.valueBytesMax);
     const bucket = this.#parts.buckets.get(name);
     return bucket === undefined
       ? unknownBucket(this.#parts.buckets, name)
-      : explainKey(this.#parts, bucket, key, group);
+      : explainKey(this.#parts, bucket, key, group, request.valueBytesMax);
   }
 
   async createBucket(

@@ -65,7 +65,7 @@ export function typedAnswer(
 ): GetResponse {
   const decoded = decodedRead(read);
   const { set, contexts } = decoded;
-  decoded.siblings ??= siblingsOf(withoutExpired(set, nowMs));
+  decoded.siblings ??= typedSiblings(set, nowMs);
   const repeated = attemptedAgain.map(toHex).join();
   const context =
     contexts.get(repeated) ??
@@ -81,6 +81,11 @@ export function typedAnswer(
     next: new Uint8Array(0),
     continues: false,
   };
+}
+
+/** The entries that are live at `nowMs`, as one JSON value. Empty if there are none. */
+export function typedSiblings(set: VersionSet, nowMs: number): readonly Sibling[] {
+  return siblingsOf(withoutExpired(set, nowMs));
 }
 
 const writtenValues = new WeakMap<object, Map<number | undefined, string>>();

@@ -46,7 +46,7 @@ const look = (state: string): ClusterAnswer => ({
     blockers: [],
     rivals: [],
   },
-  repair: undefined,
+  repairs: [],
   regions: { columns: ["region", "nodes answer"], rows: [["eu", "1 of 2"]] },
   buckets: [
     { name: "<i>carts</i>", mode: "lww", n: 3, r: 2, w: 2, ttlMs: undefined, size: undefined },
@@ -127,7 +127,7 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
       await page.getByRole("button", { name: /^Machine <b>n2<.b>, off/ }).click();
       await page.getByRole("heading", { name: "<b>n2</b>", exact: true }).waitFor();
       answer = [502, { error: "Nobody answers." }];
-      await page.getByText(/^Not current: .* Nobody answers\.$/).waitFor();
+      await page.getByText(/^Not current: .*Nobody answers\.$/).waitFor();
       // The command answers, but only with what it has seen long ago.
       answer = [200, { ...look("alive"), ageMs: 60_000 }];
       await page.getByText("No newer answer has come.").waitFor();

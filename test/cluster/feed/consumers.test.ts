@@ -73,6 +73,7 @@ test("a stuck consumer is in the list, the status, the metrics and the console u
   });
   await visit(["console", "--cluster", cluster.addresses], skip, async (page) => {
     await page.getByText("A consumer needs attention").waitFor();
+    await page.getByText("See coterie consumer list").waitFor();
     await page.getByRole("row", { name: /^mails mailer stuck .* 2 keys .*<b>bad/ }).waitFor();
     await must("consumer skip mails mailer --yes");
     await page.getByRole("row", { name: /^mails mailer running .* 0 keys/ }).waitFor();

@@ -12,8 +12,8 @@ export interface ClusterLook {
   /** What the nodes that answered know of one another. */
   readonly links: readonly LinkLook[];
   readonly ring: RingLook;
-  /** The comparison of replicas that somebody has asked for. Undefined: none is running. */
-  readonly repair: { readonly comparisons: number; readonly compared: number } | undefined;
+  /** The last repair that somebody has ordered, at each owner that tells. */
+  readonly repairs: readonly RepairLook[];
   /** Those that the user may see. */
   readonly buckets: readonly BucketLook[];
   /** The table of `coterie status`. It has no rows unless there are several regions. */
@@ -85,6 +85,15 @@ export interface RingLook {
   /** Nodes that the next step waits for, with clauses that say why. */
   readonly blockers: readonly { readonly node: string; readonly reason: string }[];
   readonly rivals: readonly string[];
+}
+
+export interface RepairLook {
+  readonly node: string;
+  readonly isRunning: boolean;
+  /** 0 until they begin. Before that, the node may verify its data. */
+  readonly comparisons: number;
+  readonly compared: number;
+  readonly failed: number;
 }
 
 export interface ChangeLook {

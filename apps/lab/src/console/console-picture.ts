@@ -85,6 +85,8 @@ function wiresOf({ nodes, links }: ClusterLook, chosen: string | undefined): Wir
   return ids.flatMap((from, index) =>
     ids.slice(index + 1).flatMap((to): WirePicture[] => {
       const both = [linkOf(from, to), linkOf(to, from)].filter((link) => link !== undefined);
+      // Nobody has said how this wire is.
+      if (both.length === 0) return [];
       const isCut = both.some(({ circuit, state }) => circuit === "open" || state === "dead");
       const isChosen = chosen === from || chosen === to;
       if (ids.length > WIRES_OF_ALL && !isChosen && !isCut) return [];

@@ -4,7 +4,7 @@ import { list } from "../words.ts";
 import type { Answer } from "./answer.ts";
 import type { ClusterLook } from "./cluster-look.ts";
 import { cluster } from "./console.ts";
-import { clockTime } from "./figures.ts";
+import { clockTime, figure } from "./figures.ts";
 import { count, grouped, type News, nameOfChange, problemsOf, remarksOn } from "./news.ts";
 import { Card, Failure } from "./parts.tsx";
 
@@ -111,8 +111,12 @@ function Told({ news: { node, text } }: { news: News }) {
 }
 
 /** Work that takes long: a ring change, and a repair that somebody has ordered. */
-function Progress({ look: { ring, repair } }: { look: ClusterLook }) {
+function Progress({ look: { ring, repairs } }: { look: ClusterLook }) {
   const { change, blockers } = ring;
+  const running = repairs.filter(({ isRunning }) => isRunning);
+  const sum = (name: "comparisons" | "compared" | "failed"): number =>
+    running.reduce((total, each) => total + each[name], 0);
+  const done = sum("compared") + sum("failed");
   return (
     <>
       {change !== undefined && (
@@ -138,14 +142,15 @@ function Progress({ look: { ring, repair } }: { look: ClusterLook }) {
           ))}
         </ul>
       )}
-      {repair !== undefined && (
+      {running.length > 0 && (
         <section>
           <h2>Replicas are being compared</h2>
-          <progress
-            aria-label="Compared"
-            value={repair.compared}
-            max={Math.max(1, repair.comparisons)}
-          />
+          <progress aria-label="Compared" value={done} max={Math.max(1, sum("comparisons"))} />
+          <p class="hint">
+            The repair runs on {list(running.map(({ node }) => node))}.{" "}
+            {sum("comparisons") > 0 &&
+              `${figure(done)} of ${count(sum("comparisons"), "comparison")} are done, and ${figure(sum("failed"))} of them have failed.`}
+          </p>
         </section>
       )}
     </>

@@ -30,7 +30,7 @@ const look = (nodes: NodeLook[], change?: ClusterLook["ring"]["change"]): Cluste
   gaps: [],
   links: [],
   ring: { epoch: 1, partitions: 16, phase: "stable", change, blockers: [], rivals: [] },
-  repair: undefined,
+  repairs: [],
   buckets: [],
 });
 

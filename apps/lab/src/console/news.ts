@@ -32,6 +32,11 @@ export function illFirst(look: ClusterLook): NodeLook[] {
   return look.nodes.toSorted((a, b) => Number(ill.has(b.id)) - Number(ill.has(a.id)));
 }
 
+/** The others call a node alive for some seconds after it has fallen silent. */
+export function stateOf({ state, isAnswering }: NodeLook): string {
+  return state === "alive" && !isAnswering ? "no answer" : state;
+}
+
 const STATES: Readonly<Record<string, string>> = {
   alive: "answers the others again",
   suspect: "is silent, and the others ask one another about it",
@@ -50,6 +55,7 @@ export function changesBetween(before: ClusterLook, after: ClusterLook): News[] 
     ...after.nodes.flatMap((node) =>
       changesOf(earlier.get(node.id), node).map((text) => ({ node: node.id, text })),
     ),
+    ...repairChanges(before, after),
     ...[...ringChanges(before, after), ...capacityChanges(before, after)].map((text) => ({
       node: undefined,
       text,
@@ -95,6 +101,15 @@ function ringChanges(before: ClusterLook, after: ClusterLook): string[] {
     return [`The ring change has ended: ${nameOfChange(was)}`];
   }
   return [];
+}
+
+function repairChanges(before: ClusterLook, after: ClusterLook): News[] {
+  return after.repairs.flatMap(({ node, isRunning, failed }) => {
+    const was = before.repairs.find((each) => each.node === node);
+    if (was === undefined || was.isRunning === isRunning) return [];
+    const result = failed > 0 ? `, in which ${count(failed, "comparison")} failed` : "";
+    return { node, text: isRunning ? "begins a repair" : `has ended its repair${result}` };
+  });
 }
 
 function capacityChanges(before: ClusterLook, after: ClusterLook): string[] {

@@ -1,7 +1,7 @@
 import { place } from "./address.ts";
 import type { ClusterLook, NodeLook } from "./cluster-look.ts";
 import { duration, size } from "./figures.ts";
-import { CROWD, illFirst } from "./news.ts";
+import { CROWD, illFirst, stateOf } from "./news.ts";
 import { Plots } from "./overview/plots.tsx";
 import { Card, Link, Table, World } from "./parts.tsx";
 
@@ -32,7 +32,8 @@ export function Nodes({ look }: { look: ClusterLook }) {
 function Members({ look }: { look: ClusterLook }) {
   return (
     <Table words={["node", "state", "share", "phi", "latency", "compared", "up for"]}>
-      {illFirst(look).map(({ id, state, share, isAnswering, unrepairedMs, uptimeMs }) => {
+      {illFirst(look).map((node) => {
+        const { id, share, isAnswering, unrepairedMs, uptimeMs } = node;
         const links = look.links.filter(({ to }) => to === id);
         const phi = Math.max(0, ...links.map((link) => link.phi));
         const latencyMs = Math.max(0, ...links.map((link) => link.latencyMs));
@@ -41,7 +42,7 @@ function Members({ look }: { look: ClusterLook }) {
             <td>
               <Link to={{ tab: "Nodes", node: id }}>{id}</Link>
             </td>
-            <td>{state}</td>
+            <td>{stateOf(node)}</td>
             <td>{Math.round(100 * share)} %</td>
             <td>{phiInWords(phi)}</td>
             <td>{latencyMs.toFixed(1)} ms</td>

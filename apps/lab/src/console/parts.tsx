@@ -59,8 +59,8 @@ export function Failure({ answer: { value, atMs, failure } }: { answer: Answer<u
   if (failure === undefined) return null;
   return (
     <p role="alert">
-      {value !== undefined && `Not current: this is what was seen at ${clockTime(atMs)}. `}
-      {failure}
+      {value !== undefined && `Not current: this is what was seen at ${clockTime(atMs)}.`}
+      <span>{failure}</span>
     </p>
   );
 }

@@ -8,6 +8,7 @@ import type {
   NodeLook,
   PlacementLook,
   RankingLook,
+  RepairLook,
   RingLook,
   TopLook,
 } from "@coterie/lab/console";
@@ -25,6 +26,7 @@ import { CliError } from "../../cli-error.ts";
 import { clusterAddresses } from "../../shared/connection/cluster-address.ts";
 import { type Admin, ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
 import type { ClusterOptions } from "../../shared/connection/cluster-options.ts";
+import { commandToPaste } from "../../shared/connection/command-to-paste.ts";
 import { bucketToJson } from "../../shared/output/bucket-text.ts";
 import type { Terminal } from "../../shared/output/terminal.ts";
 import { hearsMajority } from "../other-views.ts";
@@ -127,6 +129,11 @@ export class ClusterWatcher {
       owner && uptimeMs === 0 && seen.has(id) ? id : [],
     );
     const ring = change.type === "ok" ? change.response : undefined;
+    const consumers = surveyed.type === "ok" ? consumersLook(surveyed.response) : undefined;
+    const circumstances = { ring, placed: this.#placed, cutOff };
+    const advice = nextStepsInWords(this.#terminal, this.#options, status, circumstances);
+    if (consumers?.problems[0] !== undefined)
+      advice.push(`See ${commandToPaste(this.#terminal, ["consumer", "list"], this.#options)}`);
     const parts = {
       "ring changes": change,
       "the ring": placed,
@@ -136,11 +143,7 @@ export class ClusterWatcher {
     };
     const look: ClusterLook = {
       outages: outagesInWords(status, this.#listed?.buckets ?? [], cutOff),
-      advice: nextStepsInWords(this.#terminal, this.#options, status, {
-        ring,
-        placed: this.#placed,
-        cutOff,
-      }),
+      advice,
       gaps: Object.entries(parts).flatMap(([part, result]) =>
         result?.type === "failed" ? `There is no news of ${part}: ${result.error.message}` : [],
       ),
@@ -151,14 +154,14 @@ export class ClusterWatcher {
       })),
       links: views.flatMap((view) => linksOf(view.status)),
       ring: ringLook(status, ring?.state),
-      repair: repairLook(repairs.type === "ok" ? repairs.response.nodes : []),
+      repairs: repairLooks(repairs.type === "ok" ? repairs.response.nodes : []),
       buckets: this.#listed ? bucketLooks(this.#listed) : [],
       top: top.type === "ok" ? topLook(top.response) : top.error.message,
       regions: {
         columns: REGION_COLUMNS,
         rows: regionStatus(reports, this.#listed?.buckets).map(regionRow),
       },
-      consumers: surveyed.type === "ok" ? consumersLook(surveyed.response) : undefined,
+      consumers,
       atCapacity: capacityInWords(reports),
       survival: survivalInWords(status),
       placements: this.#placed && placementLooks(this.#placed),
@@ -305,13 +308,10 @@ function linksOf({ answeredBy, nodes }: GetStatusResponse): LinkLook[] {
     }));
 }
 
-function repairLook(nodes: readonly RepairState[]): ClusterLook["repair"] {
-  const running = nodes.filter((each) => each.running);
-  if (running.length === 0) return undefined;
-  return {
-    comparisons: running.reduce((sum, each) => sum + each.comparisons, 0),
-    compared: running.reduce((sum, each) => sum + each.compared, 0),
-  };
+function repairLooks(nodes: readonly RepairState[]): RepairLook[] {
+  return nodes.flatMap(({ nodeId, error, running, comparisons, compared, failed }) =>
+    error ? [] : { node: nodeId, isRunning: running, comparisons, compared, failed },
+  );
 }
 
 function ringLook(

@@ -46,6 +46,9 @@ export function outagesInWords(
   );
   const outages = [...regions].flatMap(([region, owners]) => {
     const answering = owners.filter((node) => hasAnswered(node) || cutOff.includes(node.id)).length;
+    // A region that is only cut off goes on serving its own clients.
+    if (answering === 0 && regions.size > 1)
+      return `Region ${region} does not answer: requests that wait for it fail`;
     const isWhole = answering === owners.length;
     const quorums = buckets.length > 0 || isWhole ? sloppy : [USUAL_BUCKET];
     const failing = Map.groupBy(quorums, ({ r, w }) => {

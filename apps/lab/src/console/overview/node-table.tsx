@@ -1,7 +1,7 @@
 import type { ClusterLook } from "../cluster-look.ts";
 import { cluster } from "../console.ts";
 import { duration, figure, percent, size } from "../figures.ts";
-import { illFirst } from "../news.ts";
+import { illFirst, stateOf } from "../news.ts";
 import { Card, colourOf, Dot, Link, Table } from "../parts.tsx";
 
 export function NodeTable({ look }: { look: ClusterLook }) {
@@ -13,11 +13,10 @@ export function NodeTable({ look }: { look: ClusterLook }) {
         words={hasCells ? ["node", "cell", "state"] : ["node", "state"]}
         figures={["share", "requests/s", "rows", "files", "free", "up for"]}
       >
-        {illFirst(look).map(
-          ({
+        {illFirst(look).map((node) => {
+          const {
             id,
             cell,
-            state,
             avoided,
             share,
             isAnswering,
@@ -25,28 +24,28 @@ export function NodeTable({ look }: { look: ClusterLook }) {
             diskBytes,
             diskFreeBytes,
             uptimeMs,
-          }) => {
-            const traffic = sampled?.find((each) => each.id === id)?.traffic;
-            return (
-              <tr key={id}>
-                <td>
-                  <Dot colour={colourOf(look, id)} />
-                  <Link to={{ tab: "Nodes", node: id }}>{id}</Link>
-                </td>
-                {hasCells && <td>{cell ?? "–"}</td>}
-                <td class={state === "alive" ? "" : "bad"}>
-                  {avoided ? `${state}, avoided` : state}
-                </td>
-                <td class="figure">{percent(share)}</td>
-                <td class="figure">{traffic ? figure(traffic.reads + traffic.writes) : "–"}</td>
-                <td class="figure">{isAnswering ? figure(rows) : "–"}</td>
-                <td class="figure">{isAnswering ? size(diskBytes) : "–"}</td>
-                <td class="figure">{diskFreeBytes === undefined ? "–" : size(diskFreeBytes)}</td>
-                <td class="figure">{isAnswering ? duration(uptimeMs) : "–"}</td>
-              </tr>
-            );
-          },
-        )}
+          } = node;
+          const state = stateOf(node);
+          const traffic = sampled?.find((each) => each.id === id)?.traffic;
+          return (
+            <tr key={id}>
+              <td>
+                <Dot colour={colourOf(look, id)} />
+                <Link to={{ tab: "Nodes", node: id }}>{id}</Link>
+              </td>
+              {hasCells && <td>{cell ?? "–"}</td>}
+              <td class={state === "alive" ? "" : "bad"}>
+                {avoided ? `${state}, avoided` : state}
+              </td>
+              <td class="figure">{percent(share)}</td>
+              <td class="figure">{traffic ? figure(traffic.reads + traffic.writes) : "–"}</td>
+              <td class="figure">{isAnswering ? figure(rows) : "–"}</td>
+              <td class="figure">{isAnswering ? size(diskBytes) : "–"}</td>
+              <td class="figure">{diskFreeBytes === undefined ? "–" : size(diskFreeBytes)}</td>
+              <td class="figure">{isAnswering ? duration(uptimeMs) : "–"}</td>
+            </tr>
+          );
+        })}
       </Table>
     </Card>
   );

@@ -111,24 +111,22 @@ test("the console says what fails and what to do, and shows the replica that has
       // Node n1 takes the writes, and so keeps their hints. Without n1, nothing brings them to n3.
       const at = `--cluster ${cluster.node("n1").address}`;
       await run(`put carts k 2 --group g ${at}`);
+      await run(`put carts other 3 ${at}`);
       await run(`incr likes k ${at}`);
       await run(`put names k 2 ${at}`);
       await cluster.kill("n1");
       await headline(page, "Reads and writes fail: 1 of 3 owners answers");
       expect(await run("status")).toMatch(/^Reads and writes fail: 1 of 3 owners answers\.\n/);
-      await open(page, "bucket=carts&group=g&key=k");
+      // A read that still tries when n3 is back would repair its key. So this is another one.
+      await open(page, "bucket=carts&key=other");
       await shows(region(page, "Value"), "A read of this key fails");
-      expect(await region(page, "Replica n2").locator("pre").textContent()).toBe("2");
+      expect(await region(page, "Replica n2").locator("pre").textContent()).toBe("3");
 
       await page.getByRole("link", { name: "Overview" }).click();
       await cluster.restart("n3");
       await headline(page, "n1 needs attention");
-      for (const query of [
-        "bucket=carts&group=g&key=k",
-        "bucket=likes&key=k",
-        "bucket=names&key=k",
-      ]) {
-        await open(page, query);
+      for (const query of ["bucket=carts&group=g", "bucket=likes", "bucket=names"]) {
+        await open(page, `${query}&key=k`);
         await page.reload();
         await shows(region(page, "Replica n3"), "behind");
         await eventually(async () => {

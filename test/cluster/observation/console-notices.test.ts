@@ -34,7 +34,6 @@ test("the console shows a repair, and a region that is behind, until both have e
     const atEu = ["--cluster", cluster.node("n1").address];
     await cluster.run(["put", "orders", "o1", "paid", ...atEu]);
     await page.getByRole("heading", { name: /^Region us does not answer/ }).waitFor();
-    await us.getByText(/^1 hint, the oldest/).waitFor();
 
     // For many seconds, the repair tries again to compare the linearizable keys with n2.
     const repair = cluster.run(["repair", "--node", "n1", ...atEu]);
@@ -42,6 +41,7 @@ test("the console shows a repair, and a region that is behind, until both have e
       /^The repair runs on n1\. \d+ of \d+ .* [1-9]\d* of them have failed/,
     );
     await progress.waitFor();
+    await us.getByText(/^1 hint, the oldest/).waitFor();
     await cluster.restart("n2");
     await repair;
     await page.getByText(/n1 has ended its repair, in which \d+ comparisons failed/).waitFor();

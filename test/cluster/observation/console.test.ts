@@ -256,6 +256,25 @@ test("a user reads only what the permissions allow, and is told which one is mis
   }
 });
 
+test("the page of such a user is calm, and names the missing permission", ({ skip }) =>
+  visit(
+    ["console", "--cluster", cluster.addresses, "--tls-cert", `${cluster.certificates}/app.crt`],
+    skip,
+    async (page) => {
+      await page.getByRole("heading", { name: "The node is well" }).waitFor();
+      for (const name of ["likes", "k"])
+        await page.getByRole("link", { name, exact: true }).click();
+      expect(await page.getByLabel("Replica n1").locator("pre").textContent()).toBe("7");
+      await page.goto(page.url().replace("likes", "names"));
+      await page
+        .getByRole("alert")
+        .getByText(/^No permission: .*names/)
+        .waitFor();
+      expect(await page.locator("pre").count()).toBe(0);
+    },
+    /status of 403/,
+  ));
+
 function ask(address: string, path: string): Promise<Response> {
   return fetch(new URL(path, address), {
     headers: { Authorization: `Bearer ${new URL(address).hash.slice(1)}` },

@@ -83,7 +83,7 @@ Shows a running cluster in the browser: plots of the last 15 minutes, the nodes 
 with their keys and values. It only reads, with your permissions. Ctrl-C stops the server; the cluster goes on.
 
 Only this machine reaches the page, and it shows the cluster only to those who have the printed address. The address
-ends in a secret that is new each time.
+ends in a secret that is new each time. The browser keeps it, so the addresses of further pages do not contain it.
 
 Examples:
   ${program} console

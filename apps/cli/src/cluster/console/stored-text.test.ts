@@ -26,3 +26,12 @@ test("a long text is cut between two characters", () => {
 test("characters that would reverse a key are spelled out", () => {
   expect(nameOf(Buffer.from("a\u202eb")).text).toBe("a\\u202eb");
 });
+
+test("the beginning of a value is text although it ends within a character", () => {
+  const bytes = Buffer.from('["€€"]').subarray(0, 6);
+  expect(textOf({ bytes, encoding: "json" }, 10)).toEqual({
+    format: "JSON",
+    text: '[\n  "€',
+    isCut: true,
+  });
+});

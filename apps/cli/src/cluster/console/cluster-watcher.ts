@@ -77,9 +77,11 @@ export class ClusterWatcher {
   /** When each address was last found silent. */
   readonly #silentAtMs = new Map<string, number>();
   #clusterId = "";
-  /** These two stay as they were if a call fails, and the look says so. */
+  /** These stay as they were if a call fails, and the look says so. Otherwise a ring change would seem to end. */
   #placed: GetRingResponse | undefined;
   #listed: ListBucketsResponse | undefined;
+  #change: RingChangeState | undefined;
+  #repairs: readonly RepairState[] = [];
 
   constructor(options: ClusterOptions, terminal: Pick<Terminal, "env">) {
     this.#terminal = terminal;
@@ -122,6 +124,8 @@ export class ClusterWatcher {
     ]);
     if (placed?.type === "ok") this.#placed = placed.response;
     if (listed.type === "ok") this.#listed = listed.response;
+    if (change.type === "ok") this.#change = change.response.state;
+    if (repairs.type === "ok") this.#repairs = repairs.response.nodes;
     const owners = this.#placed?.owners ?? [];
     const shares = new Map(owners.map(({ id, share }) => [id, share]));
     const reports = status.nodes.map((node) => reportOf(node, seen));
@@ -153,8 +157,8 @@ export class ClusterWatcher {
         isAvoidedForLong: isAvoidedForLong(reports[index]!, reports),
       })),
       links: views.flatMap((view) => linksOf(view.status)),
-      ring: ringLook(status, ring?.state),
-      repairs: repairLooks(repairs.type === "ok" ? repairs.response.nodes : []),
+      ring: ringLook(status, this.#change),
+      repairs: repairLooks(this.#repairs),
       buckets: this.#listed ? bucketLooks(this.#listed) : [],
       top: top.type === "ok" ? topLook(top.response) : top.error.message,
       regions: {

@@ -275,6 +275,9 @@ importers:
       '@streamparser/json':
         specifier: 0.0.26
         version: 0.0.26
+      '@tanstack/preact-query':
+        specifier: 5.108.9
+        version: 5.108.9(preact@11.3.0)
       '@types/better-sqlite3':
         specifier: 9.6.0
         version: 9.6.0
@@ -302,6 +305,9 @@ importers:
       dependency-cruiser:
         specifier: 18.9.1
         version: 18.9.1
+      diff:
+        specifier: 10.0.1
+        version: 10.0.1
       esbuild:
         specifier: 0.28.2
         version: 0.28.2

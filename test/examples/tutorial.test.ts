@@ -3,6 +3,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import type { KeyLook } from "@coterie/lab/console";
 import { freePorts } from "@coterie/local-cluster";
 import { afterAll, expect, test } from "vitest";
 import { CoterieProcess, program } from "../support/coterie-process.ts";
@@ -36,8 +37,9 @@ test("the commands and programs of the tutorial print what the page shows", asyn
   const address = new URL(await server.firstLine());
   const headers = { Authorization: `Bearer ${address.hash.slice(1)}` };
   await eventually(async () => {
-    const cart = await fetch(new URL("value.json?bucket=carts&key=alice", address), { headers });
-    expect(await cart.text()).toMatch(/bread.*eggs.*milk/);
+    const cart = await fetch(new URL("key.json?bucket=carts&key=alice", address), { headers });
+    const { value } = (await cart.json()) as KeyLook;
+    expect(JSON.stringify(value)).toMatch(/bread.*eggs.*milk/);
   });
 });
 

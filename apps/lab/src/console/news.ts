@@ -32,6 +32,11 @@ export function illFirst(look: ClusterLook): NodeLook[] {
   return look.nodes.toSorted((a, b) => Number(ill.has(b.id)) - Number(ill.has(a.id)));
 }
 
+/** The others call a node alive for some seconds after it has fallen silent. */
+export function stateOf({ state, isAnswering }: NodeLook): string {
+  return state === "alive" && !isAnswering ? "no answer" : state;
+}
+
 const STATES: Readonly<Record<string, string>> = {
   alive: "answers the others again",
   suspect: "is silent, and the others ask one another about it",
@@ -50,6 +55,7 @@ export function changesBetween(before: ClusterLook, after: ClusterLook): News[] 
     ...after.nodes.flatMap((node) =>
       changesOf(earlier.get(node.id), node).map((text) => ({ node: node.id, text })),
     ),
+    ...repairChanges(before, after),
     ...[...ringChanges(before, after), ...capacityChanges(before, after)].map((text) => ({
       node: undefined,
       text,
@@ -97,6 +103,15 @@ function ringChanges(before: ClusterLook, after: ClusterLook): string[] {
   return [];
 }
 
+function repairChanges(before: ClusterLook, after: ClusterLook): News[] {
+  return after.repairs.flatMap(({ node, isRunning, failed }) => {
+    const was = before.repairs.find((each) => each.node === node);
+    if (was === undefined || was.isRunning === isRunning) return [];
+    const result = failed > 0 ? `, in which ${count(failed, "comparison")} failed` : "";
+    return { node, text: isRunning ? "begins a repair" : `has ended its repair${result}` };
+  });
+}
+
 function capacityChanges(before: ClusterLook, after: ClusterLook): string[] {
   if (!before.atCapacity === !after.atCapacity) return [];
   return [after.atCapacity ? "Calls begin to wait for room" : "Calls no longer wait for room"];
@@ -118,11 +133,12 @@ export function nameOfChange({ kind, nodes }: NonNullable<ClusterLook["ring"]["c
 }
 
 /** What is unusual now, but needs no attention yet. */
-export function remarksOn({ nodes, atCapacity }: ClusterLook): News[] {
+export function remarksOn({ nodes, atCapacity, gaps }: ClusterLook): News[] {
   const ofNodes = nodes.flatMap(({ id, avoided, isAvoidedForLong }) =>
     avoided && !isAvoidedForLong ? [{ node: id, text: avoided }] : [],
   );
-  return atCapacity ? [{ node: undefined, text: atCapacity }, ...ofNodes] : ofNodes;
+  const ofCluster = atCapacity ? [atCapacity, ...gaps] : gaps;
+  return [...ofCluster.map((text) => ({ node: undefined, text })), ...ofNodes];
 }
 
 /** What is wrong now, node by node. */
@@ -146,12 +162,7 @@ export function problemsOf(look: ClusterLook): News[] {
     else if (node.state !== "alive") texts.push("is not known to the others.");
     else if (!node.isAnswering) texts.push("does not say how it is.");
     if (node.avoided && node.isAvoidedForLong) texts.push(node.avoided);
-    if (node.degraded !== "") texts.push(`says: ${node.degraded}.`);
-    if (node.recoveringPartitions > 0) {
-      const why = node.recoveryWaitsFor === "" ? "" : ` It waits: ${node.recoveryWaitsFor}.`;
-      texts.push(`copies ${count(node.recoveringPartitions, "partition")} that it may lack.${why}`);
-    }
-    if (node.suspectRows > 0) texts.push(`has ${count(node.suspectRows, "damaged row")}.`);
+    if (node.problems.length > 0) texts.push(`needs attention: ${node.problems.join(", ")}.`);
     return texts.map((text) => ({ node: node.id, text }));
   });
   const { rivals } = look.ring;

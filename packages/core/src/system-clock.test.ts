@@ -19,6 +19,13 @@ test("a timer may be longer than the event loop's own 24.8 days", () => {
   expect(callback).toHaveBeenCalledOnce();
 });
 
+test("a time that has passed is no negative delay, of which Node would warn", () => {
+  const set = vi.spyOn(globalThis, "setTimeout");
+  const callback = vi.fn();
+  systemTimers.after(-3, callback);
+  expect(set).toHaveBeenCalledWith(callback, 0);
+});
+
 test("a long timer can be cancelled at any time, and an endless one never calls back", () => {
   const callback = vi.fn();
   const timer = systemTimers.after(60 * DAY_MS, callback);

@@ -24,7 +24,7 @@ export const systemTimers: Timers = {
       timer =
         leftMs > DELAY_MAX_MS
           ? setTimeout(() => wait(leftMs - DELAY_MAX_MS), DELAY_MAX_MS)
-          : setTimeout(callback, leftMs);
+          : setTimeout(callback, Math.max(0, leftMs));
     };
     wait(delayMs);
     return { cancel: () => clearTimeout(timer) };

@@ -1,5 +1,5 @@
 // For an install from a git URL, npm packs its own temporary clone. This gives that clone the pages of a packed
-// `coterie`. It overwrites the README, the docs and the manifest, so it must never run in a checkout that somebody uses.
+// `coterie`. It overwrites the README, the docs and the manifest, so it must not run in any other checkout.
 import { cpSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";

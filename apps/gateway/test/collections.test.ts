@@ -67,6 +67,12 @@ describe("listings", () => {
       expect(await places(query)).toEqual(expected);
     });
 
+    test.each(["", "&group=t/1"])("without values, %j has all else of a page", async (query) => {
+      const facts = ({ value: _, encoding: __, ...rest }: Record<string, unknown>) => rest;
+      const { entries } = await get(`keys?values=false${query}`);
+      expect(entries).toEqual((await get(`keys?values=true${query}`)).entries.map(facts));
+    });
+
     test("names its groups, and keys that are no text", async () => {
       const { entries } = await get("keys?values=false");
       expect([entries[2].key, entries[3].group, entries[6].group, entries[0].value]).toEqual([
@@ -130,13 +136,14 @@ describe("listings", () => {
     expect(json).toMatchObject({ status: 400, detail: expect.stringContaining(words) });
   });
 
-  test("a page of large values ends early", async () => {
+  test("a page of large values ends early, unless it is without them", async () => {
     for (let i = 0; i < 8; i++)
       await world.one.send(`PUT large/keys/${i}?group=g`, {}, Buffer.alloc(900_000));
     for (const query of ["group=g", "limit=100"]) {
-      const all = keysOf(await pages(`large/keys?${query}&values=false`));
+      const all = keysOf(await pages(`large/keys?${query}`));
       expect(all.flat()).toHaveLength(8);
       expect(all[0]!.length).toBeLessThan(6);
+      expect(keysOf(await pages(`large/keys?${query}&values=false`))).toEqual([all.flat()]);
     }
   });
 });

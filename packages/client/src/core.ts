@@ -98,7 +98,7 @@ export type {
   WriteOptions,
 } from "./options/call-options.ts";
 export type { Indexes, IndexQuery } from "./options/index-types.ts";
-export type { RangeOptions, RangePage } from "./ranges/group-range.ts";
+export type { RangeOptions, RangePage, RawRangeOptions } from "./ranges/group-range.ts";
 export type {
   ClearOptions,
   CountOptions,

@@ -96,6 +96,7 @@ export {
   type RawBucket,
   type RawConditions,
   type RawEntry,
+  type RawRangeOptions,
   type RawRead,
   type RawSibling,
   type RawValue,

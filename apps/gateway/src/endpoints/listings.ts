@@ -65,7 +65,7 @@ export const listKeys = endpoint({
     const afterGroup = asked.afterGroup || undefined;
     const range = { ...selectionOf(asked), ...rangeOf(asked), afterGroup, cursor, bookmark };
     return buckets.use(asked, caller, async (bucket) => {
-      const read = { r, ...quorumOf(asked, bucket, "r") };
+      const read = { r, keysOnly: asked.values === false, ...quorumOf(asked, bucket, "r") };
       await roomForPage();
       const limits = group === undefined ? caller.limitsOfScan(lasts()) : caller.limits();
       return { body: pageToJson(await bucket.range({ ...range, ...read, ...limits }), asked) };

@@ -8,10 +8,12 @@ import type { BucketModeName } from "../options/bucket-options.ts";
 import type {
   IncrementOptions,
   PutOptions,
+  ReadOptions,
   TouchOptions,
   WriteOptions,
 } from "../options/call-options.ts";
 import { checkConditions } from "../options/option-checks.ts";
+import type { RangeOptions, RangePage, RawRangeOptions } from "../ranges/group-range.ts";
 import type { LiveKey } from "../ranges/live-keys.ts";
 import type { Basis, Seen, Written } from "../result.ts";
 import { type CallLimits, waitInTime } from "../time/call-time.ts";
@@ -125,6 +127,12 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
    */
   group(name: Key): RawBucket {
     return new RawBucket({ ...this.#parts, group: groupBytes(name, this.#parts.group) });
+  }
+
+  override range(
+    options: RangeOptions & Pick<ReadOptions, "bookmark"> & RawRangeOptions = {},
+  ): Promise<RangePage<RawEntry>> {
+    return super.range(options);
   }
 
   /** Begins a transaction, if the bucket is linearizable. See `LinearizableBucket.atomic`. */

@@ -1,11 +1,11 @@
 import { bytesEqual, compareBytes, inLanes, toHex } from "@coterie/core";
 import { type RepeatedOperations, readContextToken } from "@coterie/versions";
-import type { GetRangeRequest, GetRangeResponse, KeyCount } from "@coterie/wire";
+import type { GetRangeRequest, GetRangeResponse, KeyCount, RangeEntry } from "@coterie/wire";
 import { NOTHING } from "../attempts/key-fields.ts";
 import { CoterieError } from "../coterie-error.ts";
 import type { ReadOptions } from "../options/call-options.ts";
 import { type Key, keyBytes } from "../values/key.ts";
-import type { RawRead } from "../values/raw-value.ts";
+import type { RawRead, RawSibling } from "../values/raw-value.ts";
 import { receiptOf, siblingOf } from "./key-messages.ts";
 
 /** Selects keys by their order. */
@@ -22,7 +22,7 @@ export interface PageOptions extends ReadOptions, KeyBounds {
   readonly after?: Key | undefined;
   readonly reverse?: boolean | undefined;
   readonly limit?: number | undefined;
-  /** The reads need only their contexts. */
+  /** The reads need no values. */
   readonly keysOnly?: boolean | undefined;
   readonly countOnly?: boolean | undefined;
 }
@@ -100,6 +100,18 @@ export function followingAll(
   return ids.every((id) => follows.includes(toHex(id))) ? following : undefined;
 }
 
+const UNREAD: RawSibling = Object.freeze({
+  bytes: NOTHING,
+  encoding: "bytes",
+  writtenAtMs: 0,
+  expiresAtMs: undefined,
+});
+
+/** With `keysOnly`, each sibling is empty. */
+export function siblingsOfEntry({ siblings, siblingCount }: RangeEntry): RawSibling[] {
+  return siblingCount ? new Array<RawSibling>(siblingCount).fill(UNREAD) : siblings.map(siblingOf);
+}
+
 /** Reads an answer. Keys that are too large for a page, or get no context from `contextFor`, are read with `get`. */
 export async function pageOf(
   answer: GetRangeResponse,
@@ -107,9 +119,10 @@ export async function pageOf(
   get: (key: Uint8Array) => Promise<RawRead>,
 ): Promise<RawPage> {
   const receipt = receiptOf(answer.receipt);
-  const entries = answer.entries.map(({ key, siblings, context, tooLarge, version }) => {
+  const entries = answer.entries.map((entry) => {
+    const { key, context, tooLarge, version } = entry;
     const own = tooLarge ? undefined : contextFor(key, context);
-    const read: RawRead = { siblings: siblings.map(siblingOf), context: own ?? context, receipt };
+    const read: RawRead = { siblings: siblingsOfEntry(entry), context: own ?? context, receipt };
     return {
       key,
       read: version === undefined ? read : { version, ...read },

@@ -132,6 +132,7 @@ export const OPTION_TABLE = {
   raw: {
     bucket: ["defaults"],
     ...READS,
+    range: [...READS.range, "keysOnly"],
     ...queries(READ),
     ...FEED,
     put: [...WRITE, ...CONDITIONS, ...EXPIRY],

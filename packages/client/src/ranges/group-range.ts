@@ -23,6 +23,12 @@ export interface RangeOptions
   readonly bytesMax?: number | undefined;
 }
 
+/** What only the `range` of a raw bucket takes. */
+export interface RawRangeOptions {
+  /** The nodes need not send values. The siblings of an entry may then be empty, and without their times. */
+  readonly keysOnly?: boolean | undefined;
+}
+
 /** Keys in order. */
 export interface RangePage<Entry> {
   readonly entries: Entry[];
@@ -39,7 +45,7 @@ const NO_GROUP = new Uint8Array(0);
  */
 export async function readRange(
   parts: ScanParts,
-  options: RangeOptions & Pick<ReadOptions, "bookmark">,
+  options: RangeOptions & Pick<ReadOptions, "bookmark"> & RawRangeOptions,
   sender?: Sender,
 ): Promise<RangePage<KeyWithRead>> {
   const { bucket, group, view } = parts;
@@ -55,6 +61,9 @@ export async function readRange(
   do {
     const asked = entries.length === 0 ? options : { ...options, limit: limit - entries.length };
     const page = await readPage(parts, asked, next, sender);
+    // A node of 0.9.0 does not say how many siblings it has left out.
+    if (options.keysOnly && page.entries.some(({ read }) => read.siblings.length === 0))
+      return readRange(parts, { ...options, keysOnly: false }, sender);
     entries.push(...page.entries);
     ({ next } = page);
   } while (next !== undefined && entries.length < limit && bytesIn(entries) < bytesMax);

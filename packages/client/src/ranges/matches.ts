@@ -3,9 +3,9 @@ import { Backoff, inLanes } from "@coterie/core";
 import type { ListResponse } from "@coterie/wire";
 import { READ } from "../attempts/call-queue.ts";
 import { CoterieError } from "../coterie-error.ts";
-import { receiptOf, siblingOf } from "../messages/key-messages.ts";
+import { receiptOf } from "../messages/key-messages.ts";
 import type { KvClient } from "../messages/kv-client.ts";
-import { GETS_AT_ONCE } from "../messages/range-messages.ts";
+import { GETS_AT_ONCE, siblingsOfEntry } from "../messages/range-messages.ts";
 import type { ReadOptions } from "../options/call-options.ts";
 import { KeyInGroup } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
@@ -35,11 +35,11 @@ export async function readMatches(
 ): Promise<Match[]> {
   const receipt = receiptOf(answer.receipt);
   const keys = answer.matches.map(({ group, entry }): Pick<Match, "key"> & { read?: RawRead } => {
-    const { siblings, tooLarge, version } = entry!;
+    const { tooLarge, version } = entry!;
     const key = group.length === 0 ? entry!.key : new KeyInGroup(group, entry!.key);
     const context = tooLarge ? undefined : kvClient.contextInPage(bucket, key, entry!.context);
     if (context === undefined) return { key };
-    const read = { siblings: siblings.map(siblingOf), context, receipt };
+    const read = { siblings: siblingsOfEntry(entry!), context, receipt };
     return { key, read: version === undefined ? read : { version, ...read } };
   });
   const unread = keys.filter(({ read }) => read === undefined);

@@ -109,6 +109,7 @@ export function entryOf(
     $typeName: "coterie.v1.RangeEntry",
     key,
     siblings: content === undefined ? [] : [siblingOf(content, content.writtenAtMs)],
+    siblingCount: keysOnly && state?.content !== undefined ? 1 : undefined,
     context: NOTHING,
     tooLarge: false,
     version: visibleVersion(state),

@@ -94,7 +94,15 @@ export function rangeEntryOf(
       ? typedAnswer({ versions }, [], owner, NO_RECEIPT, nowMs)
       : readOf(versions, [], owner, nowMs);
   if (siblings.length === 0) return undefined;
-  if (keysOnly) return { $typeName, key, siblings: [], context, tooLarge: false };
+  if (keysOnly)
+    return {
+      $typeName,
+      key,
+      siblings: [],
+      siblingCount: siblings.length,
+      context,
+      tooLarge: false,
+    };
   if (versions.length <= PAGE_BYTES_MAX)
     return { $typeName, key, siblings, context, tooLarge: false };
   return { $typeName, key, siblings: [], context: NOTHING, tooLarge: true };

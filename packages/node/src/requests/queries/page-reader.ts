@@ -300,7 +300,7 @@ function readOfChosen(
   const summary = state.length > 0 ? summaryOfLinearizableState(state) : undefined;
   if (summary === undefined || summary.isUnfinished || (summary.expiresAtMs ?? Infinity) <= untilMs)
     return undefined;
-  if (keysOnly) return { ...ABSENT, key, version: summary.version };
+  if (keysOnly) return { ...ABSENT, key, siblingCount: 1, version: summary.version };
   const whole = readableLinearizableState(state);
   return whole && entryOf(key, whole, false);
 }
@@ -312,8 +312,9 @@ export function matchOf(
 ): IndexMatch {
   const tooLarge = read.tooLarge && !keysOnly;
   const isCut = (keysOnly || tooLarge) && read.siblings.length > 0;
+  const siblingCount = keysOnly ? read.siblings.length : undefined;
   const entry = isCut
-    ? { ...read, siblings: [], context: tooLarge ? NOTHING : read.context, tooLarge }
+    ? { ...read, siblings: [], siblingCount, context: tooLarge ? NOTHING : read.context, tooLarge }
     : read;
   return { $typeName: "coterie.v1.IndexMatch", group, entry };
 }

@@ -182,6 +182,22 @@ it("a listing of keys brings no values from any node", async () => {
   expect(await bytesOf(() => listed.all(listed.raw.entries()))).toBeGreaterThan(1_000_000);
 });
 
+it.each(["siblings", "lww", "linearizable"] as const)(
+  "a page without values of a %s bucket says how many each key has",
+  async (mode) => {
+    await begin(mode, 5);
+    for (const key of ["a", "b", "b"]) await listed.done(listed.put(key, "g", "x".repeat(200_000)));
+    for (const raw of [listed.raw, listed.raw.group("g")]) {
+      const { entries } = await listed.done(raw.range({ keysOnly: true }));
+      expect(entries.map(({ siblings }) => siblings.map(({ bytes }) => bytes.length))).toEqual([
+        [0],
+        mode === "siblings" ? [0, 0] : [0],
+      ]);
+      expect(await bytesOf(() => listed.done(raw.range({ keysOnly: true })))).toBeLessThan(150_000);
+    }
+  },
+);
+
 it("a caller that stops early has not paid for the whole bucket, and a small bucket takes one call", async () => {
   await begin("lww");
   await listed.fill(450);

@@ -64,8 +64,7 @@ function placeOf(hash: string): ConsoleAddress {
 /** A name that is no plain text, in hexadecimal. */
 function spelled(base64: string): string {
   try {
-    const bytes = atob(base64.replaceAll("-", "+").replaceAll("_", "/"));
-    return `0x${Array.from(bytes, (byte) => byte.charCodeAt(0).toString(16).padStart(2, "0")).join("")}`;
+    return `0x${Uint8Array.fromBase64(base64, { alphabet: "base64url" }).toHex()}`;
   } catch {
     // Somebody has changed the address by hand.
     return base64;

@@ -62,6 +62,7 @@ export class JobsLoad {
         while (left-- > 0) await numbers.increment(key, 1);
       }),
     );
-    return (await numbersOf(this.#store).get(key)).value ?? 0;
+    const read = await numbersOf(this.#store).get(key);
+    return read.kind === "value" ? read.value : 0;
   }
 }

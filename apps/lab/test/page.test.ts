@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { encodeAddress } from "../src/page/address.ts";
+import { Visit } from "../src/page/visit.ts";
 import { scenes as all } from "../src/scenes/index.ts";
 import type { Scene } from "../src/scenes/scene.ts";
 import { recoverySeconds, storm } from "../src/scenes/storm.ts";
@@ -17,6 +17,7 @@ import {
   type Page,
   SKIPPED,
 } from "./browser.ts";
+import { addressOf, enter, play, playSteps, sceneOf } from "./visitor.ts";
 
 const scenes = all.filter(({ steps }) => steps.length > 0);
 
@@ -44,34 +45,19 @@ test.each(all)("$title: docs/internals/theory.md links to the scene", ({ id, tit
   expect(theory).toContain(`[${id}]: http://127.0.0.1:7480/#${id}\n`);
 });
 
-/** Plays a scene in Node. `isHarmless`: without its cause. */
-async function play(scene: Scene, isHarmless: boolean): Promise<Player> {
-  const player = new Player(await Experiment.begin(scene.settings));
-  const change = (beat: Beat): Beat => ({
-    ...beat,
-    acts: (experiment) => beat.acts(experiment).filter((act) => !isHarmless || !scene.isCause(act)),
-  });
-  for (const { beats } of scene.steps) {
-    player.begin(beats.map(change));
-    await player.finish();
-  }
-  player.experiment.close();
-  return player;
-}
-
-const surprising = new Map<Scene, Player>();
-const harmless = new Map<Scene, Player>();
+const surprising = new Map<Scene, Visit>();
 
 test.each(scenes)("$title: the surprise comes, and decides the bet", async (scene) => {
-  const player = await play(scene, false);
-  surprising.set(scene, player);
-  expect(scene.surprise(player.experiment)).toBeDefined();
-  expect(scene.bet.choices[scene.bet.outcome(player.experiment)!]).toBeDefined();
+  const visit = await Visit.unchanged(scene, "first");
+  visit.close();
+  surprising.set(scene, visit);
+  expect(visit.findings).toBeDefined();
+  expect(visit.decision?.choice).toBeDefined();
 });
 
 test("in the scene on likes, the counter has the likes of both sides", () => {
   const likes = scenes.find(({ id }) => id === "likes")!;
-  const findings = likes.surprise(surprising.get(likes)!.experiment);
+  const { findings } = surprising.get(likes)!;
   const text = "The machines have counted 20 likes by themselves.";
   expect(findings).toContainEqual({ subject: "Counter", text });
 });
@@ -96,31 +82,29 @@ test("the retry storm of naive programs outlasts the pause, and the same load fr
 
 const twins = scenes.filter(({ twin }) => twin !== undefined);
 
-test.each(twins)("$title: the same clicks end otherwise in its twin world", async (scene) => {
-  const { clicks } = surprising.get(scene)!;
-  const { settings, steps, tell } = scene.twin!;
-  const end = clicks.find(({ act }) => act.type === "step" && act.number === steps + 1);
-  const until = end === undefined ? clicks : clicks.slice(0, clicks.indexOf(end));
+test.each(twins)("$title: the same steps end otherwise in its twin world", async (scene) => {
   const told = [];
-  for (const changes of [{}, settings]) {
-    const player = new Player(await Experiment.begin({ ...scene.settings, ...changes }));
-    player.load(until, end?.atMs ?? surprising.get(scene)!.endMs);
-    await player.finish();
-    told.push(tell(player.experiment));
-    player.experiment.close();
+  for (const settings of [{}, scene.twin!.settings]) {
+    const visit = await Visit.unchanged({ ...scene, twin: { ...scene.twin!, settings } }, "twin");
+    visit.close();
+    told.push(visit.findings![0]!.text);
   }
   expect(told[1]).not.toBe(told[0]);
 });
 
 test.each(scenes)("$title: without its cause there is no surprise", async (scene) => {
-  const player = await play(scene, true);
-  harmless.set(scene, player);
+  const player = new Player(await Experiment.begin(scene.settings));
+  const harmless = (beat: Beat): Beat => ({
+    ...beat,
+    acts: (experiment) => beat.acts(experiment).filter((act) => !scene.isCause(act)),
+  });
+  for (const { beats } of scene.steps) {
+    player.begin(beats.map(harmless));
+    await player.finish();
+  }
+  player.experiment.close();
   expect(scene.surprise(player.experiment)).toBeUndefined();
 });
-
-function addressOf(scene: Scene, { clicks, endMs }: Player): string {
-  return encodeAddress({ scene, bet: 0, clicks, endMs });
-}
 
 describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
   let browser: Browser;
@@ -155,10 +139,9 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
         (await page.locator(".outcome dd").allInnerTexts()).map((text) =>
           text.replace(/ Watch it$/, ""),
         );
-      const player = surprising.get(scene)!;
-      const expected = scene.surprise(player.experiment)!.map(({ text }) => text);
-      await expectShown(figures).toEqual(expected);
-      await expectShown(() => new URL(page.url()).hash).toBe(addressOf(scene, player));
+      const visit = surprising.get(scene)!;
+      await expectShown(figures).toEqual(visit.findings!.map(({ text }) => text));
+      await expectShown(() => new URL(page.url()).hash).toBe(addressOf(visit));
       expect(errors).toEqual([]);
     },
   );
@@ -229,7 +212,7 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
   });
 
   test("whoever changes the past keeps the result and the way on, and can return to it", async () => {
-    const { steps, surprise } = scenes[0]!;
+    const { steps } = scenes[0]!;
     await finish(scenes[0]!);
     const address = page.url();
     const slider = page.getByLabel("Time", { exact: true });
@@ -241,7 +224,8 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
       await page.getByRole("button", { name: button, exact: true }).click();
     }
     await page.getByText("Your story is over. This is different now:").waitFor();
-    await page.getByText("greeting: nothing on n1, n2 and n3.").waitFor();
+    await page.reload();
+    await page.locator(".new-story").getByText("nothing on n1, n2 and n3.").waitFor();
     await expectShown(() => page.getByRole("button", { name: "Next:" }).count()).toBe(1);
 
     await page.getByRole("button", { name: "Return to the first result" }).click();
@@ -249,7 +233,7 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
     await expectShown(() => page.url()).toBe(address);
     const figure = page.locator(".outcome dd").first();
     await expectShown(() => figure.textContent()).toContain(
-      surprise(surprising.get(scenes[0]!)!.experiment)![0]!.text,
+      surprising.get(scenes[0]!)!.findings![0]!.text,
     );
   });
 
@@ -286,7 +270,7 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
     await page.getByText("This “fun” is a new one").waitFor();
     await page.getByRole("button", { name: "Mend the wires, and read the tags" }).click();
     await page.getByRole("button", { name: /^Carol, reads “fun, music”/ }).waitFor();
-    await page.getByText("Set: The tags are fun and music. “fun” is there again").waitFor();
+    await page.getByText("Carol read “fun, music”.").waitFor();
   });
 
   test("the wires of the two carts are cut again with one button, and the page explains its remarks", async () => {
@@ -333,13 +317,58 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
     expect(await page.getByText("Every write that was answered").count()).toBe(0);
   });
 
-  test("a link replays what somebody else did, here a scene without its cause", async () => {
-    const [scene] = scenes;
+  test("a link shows what somebody else did, here a scene that they have changed", async () => {
+    const visit = await enter("hello");
+    await play(visit, { type: "kill", node: "n2" });
+    await playSteps(visit);
+    visit.close();
     // Only the part after "#" changes, so the page is not loaded again.
-    await page.goto(`${url}${addressOf(scene!, harmless.get(scene!)!)}`);
-    await page.getByText("This time it came out otherwise").waitFor();
-    expect(await page.locator(".outcome").count()).toBe(0);
+    await page.goto(`${url}${addressOf(visit)}`);
+    await page.getByText("You changed the run on the way.").waitFor();
+    await page.getByRole("heading", { name: "This run does not decide the bet." }).waitFor();
+    await page.getByRole("button", { name: "See the result without your changes" }).click();
+    await page.getByRole("heading", { name: "Three." }).waitFor();
     expect(errors).toEqual([]);
+  });
+
+  test("a step that has begun plays to its end after a reload", async () => {
+    await page.goto(`${url}#carts/0/0/0,next`);
+    await page.reload();
+    const { stepsMs } = surprising.get(sceneOf("carts"))!;
+    await expectShown(() => new URL(page.url()).hash).toBe(`#carts/0/${stepsMs[1]}/0,next`);
+  });
+
+  test("Back returns to the result of the scene before, and to a run that was discarded", async () => {
+    await finish(scenes[0]!);
+    await page.getByRole("button", { name: "Next:" }).click();
+    await page.getByRole("heading", { name: scenes[1]!.title }).waitFor();
+    await page.goBack();
+    await page.getByRole("heading", { name: "Three." }).waitFor();
+    await page.getByLabel("Time", { exact: true }).press("Home");
+    await page.getByText("This is the past.").waitFor();
+    await page.getByRole("button", { name: /^Wire between n1 and n2/ }).press("Enter");
+    await page.locator(".new-story").waitFor();
+    await page.goBack();
+    await page.getByRole("button", { name: "Watch it again: Alice" }).waitFor();
+    expect(new URL(page.url()).hash).toBe(addressOf(surprising.get(scenes[0]!)!));
+  });
+
+  test("an arrow key moves the slider by a fiftieth of the run", async () => {
+    await finish(scenes[0]!);
+    const slider = page.getByLabel("Time", { exact: true });
+    const { endMs } = surprising.get(scenes[0]!)!.recording;
+    for (const key of ["ArrowLeft", "ArrowLeft", "ArrowLeft", "ArrowRight"])
+      await slider.press(key);
+    await page.getByText("This is the past.").waitFor();
+    await expectShown(() => slider.inputValue()).toBe(String(endMs - 2 * Math.ceil(endMs / 50)));
+  });
+
+  test("the form of the exercise on the slow disk asks how many machines to wait for", async () => {
+    await finish(sceneOf("illness"));
+    await page.getByRole("button", { name: /^Alice/ }).click();
+    await page.getByLabel("waits for").selectOption("2");
+    await page.getByRole("button", { name: "Write", exact: true }).click();
+    await page.getByText(/^Alice was told “ok” for “new”, after \d/).waitFor();
   });
 
   test("everything on the stage works with the keyboard, and texts stay texts", async () => {
@@ -357,5 +386,16 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
     await page.getByRole("button", { name: "Ask the judge" }).press("Enter");
     await page.getByText("No promise was broken.").waitFor();
     expect(errors).toEqual([]);
+  });
+
+  test("after a verdict, which a reload keeps, no button that would change the run is active", async () => {
+    await page.goto(`${url}#break-it/1/0/0,judge`);
+    await page.getByText("There was no promise yet.").waitFor();
+    await page.reload();
+    await page.getByText("There was no promise yet.").waitFor();
+    await page.getByRole("button", { name: /^Machine n1/ }).click();
+    expect(await page.getByRole("button", { name: "Burn the disk" }).isDisabled()).toBe(true);
+    expect(await page.getByRole("button", { name: "Play" }).isDisabled()).toBe(true);
+    expect(await page.getByRole("button", { name: /^Wire/ }).count()).toBe(0);
   });
 });

@@ -5,7 +5,7 @@ import { clusterPicture } from "../stage/picture.ts";
 import { Trees } from "../stage/trees.tsx";
 import { list, nameOf, placeName, shortName } from "../words.ts";
 import type { Act } from "../world/act.ts";
-import type { Experiment } from "../world/experiment.ts";
+import { type Experiment, endOf } from "../world/experiment.ts";
 import { newsInWords } from "../world/opinions.ts";
 import { lab } from "./lab.ts";
 import { signsInWords } from "./signs.ts";
@@ -17,17 +17,17 @@ const LINES_WITH_TREES = 2;
 
 /** What the visitor has chosen on the stage, and what can be done with it. */
 export function Inspector() {
-  const player = lab.present;
+  const { visit } = lab;
   const selection = lab.selection.value;
   const panel = useRef<HTMLElement>(null);
   useEffect(() => {
     if (selection !== undefined) keepPictureInView(panel.current);
   }, [selection]);
-  if (player === undefined || lab.isCurtained) return <section class="inspector" />;
-  const { experiment } = player;
-  const { keys, showsOpinions = false, showsTrees = false } = lab.view;
+  if (visit === undefined || lab.isCurtained) return <section class="inspector" />;
+  const { experiment, view } = visit;
+  const { keys, showsOpinions = false, showsTrees = false } = view;
   const key = keys[0] ?? "";
-  const { nodes } = clusterPicture(player, lab.view, 0);
+  const { nodes } = clusterPicture(visit, 0);
   const shown = selection?.type === "node" ? nodes.filter(({ id }) => id === selection.id) : nodes;
   const hasRoom = selection === undefined || selection.type === "node";
   const signs = showsOpinions || !hasRoom ? [] : signsInWords(shown);
@@ -35,7 +35,7 @@ export function Inspector() {
   const captions = (
     showsOpinions
       ? newsInWords(experiment).map((text) => ({ text, isNow: true }))
-      : captionsOfStep(experiment, lab.view)
+      : captionsOfStep(experiment, view)
   ).slice(-Math.max(1, linesMax - signs.length));
   return (
     <section
@@ -54,20 +54,24 @@ export function Inspector() {
           Close
         </button>
       )}
-      {player.isReplaying && lab.findings.value !== undefined && !lab.isTwin.value && (
+      {visit.isReplaying && visit.findings !== undefined && !visit.isClosed && (
         <p class="hint">
           {lab.isMoment.value
             ? "That was the moment. The picture stands still, until you choose something."
             : "This is the past. If you change something here, a new story begins."}{" "}
-          <button type="button" class="link" onClick={() => void lab.goTo(player.endMs)}>
+          <button type="button" class="link" onClick={() => void lab.goTo(visit.recording.endMs)}>
             Return to the end
           </button>
         </p>
       )}
-      {selection?.type === "node" && <Machine id={selection.id} />}
-      {selection?.type === "client" &&
-        (key === "" ? <Operator id={selection.id} /> : <Client id={selection.id} />)}
-      {selection?.type === "message" && <Carried number={selection.number} />}
+      {selection !== undefined && (
+        <fieldset disabled={visit.isClosed}>
+          {selection.type === "node" && <Machine id={selection.id} />}
+          {selection.type === "client" &&
+            (key === "" ? <Operator id={selection.id} /> : <Client id={selection.id} />)}
+          {selection.type === "message" && <Carried number={selection.number} />}
+        </fieldset>
+      )}
       {selection === undefined && showsTrees && (
         <>
           <p class="hint">
@@ -92,7 +96,7 @@ export function Inspector() {
           ))}
         </ol>
       )}
-      {selection === undefined && captions.length === 0 && !showsTrees && (
+      {selection === undefined && captions.length === 0 && !showsTrees && !visit.isClosed && (
         <p class="hint">
           Choose a wire to cut it, or a machine to look into it or to stop it.
           {experiment.homes.size > 0 && " Choose a person to let them read and write."}
@@ -131,7 +135,7 @@ function OpinionsKey() {
 }
 
 function Carried({ number }: { number: number }) {
-  const { experiment } = lab.present!;
+  const { experiment } = lab.visit!;
   const message = experiment.observed.message(number);
   if (message === undefined || message.carrier.state !== "underWay") {
     return <p class="hint">This message has arrived, or was lost.</p>;
@@ -151,7 +155,7 @@ function Carried({ number }: { number: number }) {
         <button
           type="button"
           onClick={() =>
-            lab.do(
+            void lab.do(
               { type: isCaught ? "let" : "catch", message: number },
               isCaught
                 ? "It goes on."
@@ -167,7 +171,7 @@ function Carried({ number }: { number: number }) {
 }
 
 function Machine({ id }: { id: string }) {
-  const { experiment } = lab.present!;
+  const { experiment } = lab.visit!;
   const machine = experiment.scenario.machine(id);
   const rows = experiment.scenario.stored(id);
   return (
@@ -180,7 +184,7 @@ function Machine({ id }: { id: string }) {
               type="button"
               key={act.type}
               disabled={isImpossible}
-              onClick={() => lab.do(act, notice)}
+              onClick={() => void lab.do(act, notice)}
             >
               {label}
             </button>
@@ -217,7 +221,7 @@ function Machine({ id }: { id: string }) {
 
 /** The wires of a machine, for whoever cannot hit them in the picture. */
 function Wires({ of }: { of: string }) {
-  const { experiment } = lab.present!;
+  const { experiment } = lab.visit!;
   const guests = [...experiment.homes].filter(([, home]) => home === of).map(([client]) => client);
   return (
     <p class="acts wires">
@@ -230,7 +234,7 @@ function Wires({ of }: { of: string }) {
             key={end}
             aria-label={`${isCut ? "Mend" : "Cut"} the wire to ${placeName(end)}`}
             aria-pressed={isCut}
-            onClick={() => lab.useWire(of, end)}
+            onClick={() => void lab.useWire(of, end)}
           >
             {placeName(end)}
           </button>
@@ -242,11 +246,11 @@ function Wires({ of }: { of: string }) {
 
 /** The only wire of a person. */
 function WireOf({ client }: { client: string }) {
-  const { experiment } = lab.present!;
+  const { experiment } = lab.visit!;
   const home = experiment.homes.get(client)!;
   const isCut = experiment.wires.isCut(client, home) || experiment.wires.isCut(home, client);
   return (
-    <button type="button" onClick={() => lab.useWire(client, home)}>
+    <button type="button" onClick={() => void lab.useWire(client, home)}>
       {isCut ? "Mend" : "Cut"} the wire to {home}
     </button>
   );
@@ -331,17 +335,18 @@ function linesOf(experiment: Experiment, { key, versions, hintFor }: StoredKey) 
   ));
 }
 
-/** What became of an order, without the names that only the store knows. */
-function becameOf(outcome: string): string {
-  if (outcome === "done") return "done. It keeps data now.";
-  return outcome.startsWith("refused")
-    ? "refused, because another change was in progress."
-    : "not done, because no majority of the machines that keep data could be reached.";
+function OwnWords({ reason }: { reason: string }) {
+  return (
+    <details onToggle={showWhole}>
+      <summary>In the store’s own words</summary>
+      {reason}
+    </details>
+  );
 }
 
 /** A person who decides which machines keep data. */
 function Operator({ id }: { id: string }) {
-  const { experiment } = lab.present!;
+  const { experiment } = lab.visit!;
   const owners = new Set(experiment.scenario.cluster.ring.record.owners.map((owner) => owner.id));
   const free = experiment.nodes.filter((node) => !owners.has(node));
   const order = experiment.orders.findLast(({ client }) => client === id);
@@ -359,7 +364,7 @@ function Operator({ id }: { id: string }) {
           <button
             type="button"
             key={node}
-            onClick={() => lab.do({ type: "order", client: id, node })}
+            onClick={() => void lab.do({ type: "order", client: id, node })}
           >
             Add {node}
           </button>
@@ -367,17 +372,18 @@ function Operator({ id }: { id: string }) {
         <WireOf client={id} />
       </p>
       {order?.outcome !== undefined && order.beganMs >= lab.sinceMs && (
-        <p class="answered">
-          {order.node}: {becameOf(order.outcome)}
-        </p>
+        <div class="answered">
+          The order to add {order.node} was {endOf(order)}.
+          {order.outcome !== "done" && <OwnWords reason={order.outcome} />}
+        </div>
       )}
     </>
   );
 }
 
 function Client({ id }: { id: string }) {
-  const { experiment } = lab.present!;
-  const { keys } = lab.view;
+  const { experiment } = lab.visit!;
+  const { keys } = lab.visit!.view;
   const [chosen, setKey] = useState("");
   const key = keys.includes(chosen) ? chosen : keys[0]!;
   const kind = experiment.kindOf(key);
@@ -392,9 +398,9 @@ function Client({ id }: { id: string }) {
       onSubmit={(event) => {
         event.preventDefault();
         const of = { client: id, key };
-        if (kind === "set") lab.do({ type: "add", ...of, item: value });
-        else if (kind === "counter") lab.do({ type: "increment", ...of, by: 1 });
-        else lab.do({ type: "put", ...of, value, w: copies, strict, isBlind: false });
+        if (kind === "set") void lab.do({ type: "add", ...of, item: value });
+        else if (kind === "counter") void lab.do({ type: "increment", ...of, by: 1 });
+        else void lab.do({ type: "put", ...of, value, w: copies, strict, isBlind: false });
       }}
     >
       <h2>{name}</h2>
@@ -403,7 +409,7 @@ function Client({ id }: { id: string }) {
         <select
           value={experiment.homes.get(id)}
           onChange={(event) =>
-            lab.do({ type: "move", client: id, node: event.currentTarget.value })
+            void lab.do({ type: "move", client: id, node: event.currentTarget.value })
           }
         >
           {experiment.nodes.map((node) => (
@@ -465,7 +471,7 @@ function Client({ id }: { id: string }) {
         {kind === "set" && (
           <button
             type="button"
-            onClick={() => lab.do({ type: "remove", client: id, key, item: value })}
+            onClick={() => void lab.do({ type: "remove", client: id, key, item: value })}
           >
             Take out
           </button>
@@ -473,7 +479,7 @@ function Client({ id }: { id: string }) {
         <button
           type="button"
           onClick={() =>
-            lab.do({
+            void lab.do({
               type: "get",
               client: id,
               key,
@@ -485,11 +491,11 @@ function Client({ id }: { id: string }) {
         >
           Read
         </button>
-        <button type="button" onClick={() => lab.do({ type: "delete", client: id, key })}>
+        <button type="button" onClick={() => void lab.do({ type: "delete", client: id, key })}>
           Delete
         </button>
         {keys.includes(lastPut?.key ?? "") && (
-          <button type="button" onClick={() => lab.do({ type: "retry", client: id })}>
+          <button type="button" onClick={() => void lab.do({ type: "retry", client: id })}>
             Send the last write again
           </button>
         )}
@@ -498,12 +504,7 @@ function Client({ id }: { id: string }) {
       {call?.told !== undefined && call.beganMs >= lab.sinceMs && (
         <div class="answered">
           {whoAnswered(experiment, call)}
-          {call.told.reason !== undefined && (
-            <details onToggle={showWhole}>
-              <summary>In the store’s own words</summary>
-              {call.told.reason}
-            </details>
-          )}
+          {call.told.reason !== undefined && <OwnWords reason={call.told.reason} />}
         </div>
       )}
     </form>

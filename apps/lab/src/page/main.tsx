@@ -7,5 +7,5 @@ const root = document.getElementById("lab")!;
 root.replaceChildren();
 render(<App />, root);
 void lab.open(location.hash);
-// Links within the page, and addresses that are pasted while it is open.
-addEventListener("hashchange", () => void lab.open(location.hash));
+// Back, Forward, and addresses that are pasted while the page is open.
+addEventListener("popstate", () => void lab.open(location.hash));

@@ -2,36 +2,35 @@ import { useEffect, useRef } from "preact/hooks";
 import { scenes } from "../scenes/index.ts";
 import type { Finding, Scene } from "../scenes/scene.ts";
 import { lab } from "./lab.ts";
+import type { Ending } from "./visit.ts";
 
 /** The text of a scene: its situation, the bet, one step after the other, and what came out. */
 export function Story() {
   const scene = lab.scene.value;
-  const findings = lab.findings.value;
   return (
     <article class="story" key={scene.id}>
       <h1>{scene.title}</h1>
       <p class="situation">{scene.story}</p>
       <Bet scene={scene} />
-      {lab.bet.value !== undefined &&
-        findings === undefined &&
-        (scene.steps.length === 0 ? <Judge /> : <NextStep scene={scene} />)}
-      {findings !== undefined &&
-        findings.length > 0 &&
-        (lab.isTwin.value ? (
-          <TwinWorld scene={scene} />
-        ) : (
-          <Outcome scene={scene} findings={findings} />
-        ))}
-      {findings?.length === 0 && (
-        <p>
-          This time it came out otherwise, because you changed the cluster on the way.{" "}
-          <button type="button" class="link" onClick={() => void lab.restart()}>
-            Begin again
-          </button>
-        </p>
-      )}
-      {findings?.length === 0 && <NextScene scene={scene} />}
+      <Progress scene={scene} />
     </article>
+  );
+}
+
+/** What follows the bet. */
+function Progress({ scene }: { scene: Scene }) {
+  const { visit } = lab;
+  if (visit === undefined || lab.bet.value === undefined) return null;
+  if (scene.steps.length === 0) return <Judge />;
+  if (visit.recording.story === "twin") return <TwinWorld scene={scene} />;
+  const { findings, ending } = visit;
+  if (findings !== undefined) return <Outcome scene={scene} findings={findings} />;
+  if (ending !== undefined) return <OwnStory scene={scene} ending={ending} />;
+  return (
+    <>
+      <Decided />
+      <NextStep />
+    </>
   );
 }
 
@@ -40,12 +39,9 @@ function Bet({ scene }: { scene: Scene }) {
   const chosen = lab.bet.value;
   if (chosen !== undefined) {
     return (
-      <>
-        <p class="bet">
-          {question} You said: <b>{choices[chosen]}.</b>
-        </p>
-        {lab.findings.value === undefined && lab.came.value !== undefined && <Decided />}
-      </>
+      <p class="bet">
+        {question} You said: <b>{choices[chosen]}.</b>
+      </p>
     );
   }
   return (
@@ -62,13 +58,14 @@ function Bet({ scene }: { scene: Scene }) {
 
 /** The choice that came true, and who won the bet. */
 function Decided() {
-  const { choices } = lab.scene.value.bet;
-  const bet = lab.bet.value;
-  const came = lab.came.value ?? 0;
+  const { decision, scene } = lab.visit!;
+  if (decision === undefined) return null;
+  const { choice } = decision;
+  const verb = choice === scene.bet.choices[lab.bet.value!] ? "won" : "lost";
   return (
     <div class="decided">
-      <h2>{choices[came]}.</h2>
-      {bet !== undefined && <p>{bet === came ? "You won your bet." : "You lost your bet."}</p>}
+      <h2>{choice ?? "This run does not decide the bet"}.</h2>
+      {choice !== undefined && <p>You {verb} your bet.</p>}
     </div>
   );
 }
@@ -82,42 +79,33 @@ function useInView(shown: unknown, isWanted: boolean) {
   return section;
 }
 
-function NextStep({ scene }: { scene: Scene }) {
-  const player = lab.present;
-  const begun = player?.steps ?? 0;
-  const isPlaying = player?.isPlaying === true;
-  const number = Math.min(player?.isTelling ? begun - 1 : begun, scene.steps.length - 1);
-  const step = scene.steps[Math.max(0, number)]!;
-  const section = useInView(number, number > 0);
+function NextStep() {
+  const { step, scene, player, isPlaying } = lab.visit!;
+  const section = useInView(step?.number, step?.number !== 1);
+  if (step === undefined) return null;
+  const isStopped = isPlaying && !lab.isRunning.value;
   return (
     <section class="step" aria-live="polite" ref={section}>
       <p class="count">
-        {number + 1} of {scene.steps.length}
+        {step.number} of {scene.steps.length}
       </p>
-      <p>{typeof step.text === "string" ? step.text : player && step.text(player.experiment)}</p>
-      {player?.isReplaying === true && !lab.isRunning.value ? (
-        <button type="button" class="go" onClick={() => lab.run()}>
-          Play on
-        </button>
-      ) : (
-        <button
-          type="button"
-          class="go"
-          disabled={isPlaying || player === undefined}
-          style={{ "--part": `${Math.round(100 * (player?.part ?? 0))}%` }}
-          onClick={() => lab.beginStep()}
-        >
-          {step.button}
-        </button>
-      )}
+      <p>{step.text}</p>
+      <button
+        type="button"
+        class="go"
+        disabled={isPlaying && !isStopped}
+        style={{ "--part": `${Math.round(100 * player.part)}%` }}
+        onClick={() => (isStopped ? lab.run() : void lab.do({ type: "next" }))}
+      >
+        {isStopped ? "Play on" : step.button}
+      </button>
     </section>
   );
 }
 
 /** Free play, and its end. */
 function Judge() {
-  const verdict = lab.present?.verdict;
-  const isJudging = lab.isJudging.value;
+  const { verdict, isClosed, experiment } = lab.visit!;
   if (verdict === undefined) {
     return (
       <section class="step">
@@ -128,15 +116,15 @@ function Judge() {
         <button
           type="button"
           class="go"
-          disabled={isJudging || lab.present === undefined}
-          onClick={() => void lab.judge()}
+          disabled={isClosed && lab.isRunning.value}
+          onClick={() => (isClosed ? lab.run() : void lab.do({ type: "judge" }))}
         >
-          {isJudging ? "The judge is looking" : "Ask the judge"}
+          {!isClosed ? "Ask the judge" : lab.isRunning.value ? "The judge is looking" : "Play on"}
         </button>
       </section>
     );
   }
-  const wasPromised = lab.present!.experiment.calls.some(
+  const wasPromised = experiment.calls.some(
     ({ kind, told }) => kind !== "get" && told?.outcome === "ok",
   );
   return (
@@ -166,36 +154,18 @@ function Judge() {
 }
 
 function Outcome({ scene, findings }: { scene: Scene; findings: readonly Finding[] }) {
-  const isNewStory = lab.newStory.value !== undefined;
+  const visit = lab.visit!;
+  const isNewStory = visit.recording.story === "new";
   const { triedBeforeStep } = scene;
-  const isThere = triedBeforeStep === undefined || lab.present?.steps === triedBeforeStep - 1;
+  const isThere = triedBeforeStep === undefined || visit.player.steps === triedBeforeStep - 1;
   return (
     <section class="outcome" aria-live="polite">
       <Decided />
-      <dl>
-        {findings.map((finding) => (
-          <div key={finding.subject}>
-            <dt>{finding.subject}</dt>
-            <dd>
-              {finding.text}{" "}
-              {finding.fromMs !== undefined && !isNewStory && (
-                <button
-                  type="button"
-                  class="link"
-                  aria-label={`Watch it again: ${finding.subject}`}
-                  onClick={() => void lab.watch(finding)}
-                >
-                  Watch it
-                </button>
-              )}
-            </dd>
-          </div>
-        ))}
-      </dl>
+      <Findings findings={findings} canWatch={!isNewStory} />
       <p class="idea">{scene.idea}</p>
       {scene.twin !== undefined && !isNewStory && (
         <p>
-          <button type="button" class="link" onClick={() => void lab.enterTwin()}>
+          <button type="button" class="link" onClick={() => void lab.showUnchanged("twin")}>
             Play the same in a twin world
           </button>
           , {scene.twin.what}.
@@ -204,7 +174,11 @@ function Outcome({ scene, findings }: { scene: Scene; findings: readonly Finding
       <h3>Your turn</h3>
       <p>
         {!isThere && !isNewStory && (
-          <button type="button" class="link" onClick={() => void lab.goToStep(triedBeforeStep)}>
+          <button
+            type="button"
+            class="link"
+            onClick={() => void lab.goTo(visit.stepsMs[triedBeforeStep - 1]!)}
+          >
             Go back to step {triedBeforeStep}
           </button>
         )}
@@ -213,14 +187,24 @@ function Outcome({ scene, findings }: { scene: Scene; findings: readonly Finding
       </p>
       {scene.trials !== undefined && isThere && !isNewStory && (
         <p class="acts">
-          {scene.trials.map((trial) => (
-            <button type="button" key={trial.button} onClick={() => lab.try(trial)}>
-              {trial.button}
+          {scene.trials.map(({ button }, trial) => (
+            <button
+              type="button"
+              key={button}
+              disabled={!visit.allows({ type: "try", trial }) && !lab.isMoment.value}
+              onClick={() => void lab.try(trial)}
+            >
+              {button}
             </button>
           ))}
         </p>
       )}
-      {isNewStory && <NewStory scene={scene} />}
+      {visit.tried.length > 0 && (
+        <p class="tried">
+          <b>{visit.tried.join(" ")}</b>
+        </p>
+      )}
+      {isNewStory && <NewStory />}
       <details>
         <summary>Show the answer</summary>
         {scene.answer}
@@ -230,34 +214,73 @@ function Outcome({ scene, findings }: { scene: Scene; findings: readonly Finding
   );
 }
 
+function Findings({ findings, canWatch }: { findings: readonly Finding[]; canWatch: boolean }) {
+  if (findings.length === 0) return null;
+  return (
+    <dl>
+      {findings.map((finding, index) => (
+        <div key={index}>
+          <dt>{finding.subject}</dt>
+          <dd>
+            {finding.text}{" "}
+            {finding.fromMs !== undefined && canWatch && (
+              <button
+                type="button"
+                class="link"
+                aria-label={`Watch it again: ${finding.subject}`}
+                onClick={() => void lab.watch(finding)}
+              >
+                Watch it
+              </button>
+            )}
+          </dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
 /** After a change in the past: the steps that are left, what came out, and the way back to the result. */
-function NewStory({ scene }: { scene: Scene }) {
-  const end = lab.newStory.value;
-  const isOpen = end === "open";
-  const section = useInView(end, true);
+function NewStory() {
+  const { ending } = lab.visit!;
+  const section = useInView(ending === undefined, true);
   return (
     <section class="new-story" ref={section}>
-      <p>
-        {isOpen
-          ? "You have changed the past, so a new story begins here. Play it to its end."
-          : end?.length === 0
-            ? "Your story is over. It ended like the first one."
-            : "Your story is over. This is different now:"}
-      </p>
-      {isOpen ? (
-        <NextStep scene={scene} />
+      {ending === undefined ? (
+        <>
+          <p>You have changed the past, so a new story begins here. Play it to its end.</p>
+          <NextStep />
+        </>
       ) : (
-        end?.map((sentence) => (
-          <p key={sentence}>
-            <b>{sentence}</b>
-          </p>
-        ))
+        <>
+          <p>Your story is over.{ending.news.length > 0 && " This is different now:"}</p>
+          <Findings findings={ending.news} canWatch={false} />
+          {ending.same.length > 0 && <p>This is as in the first story:</p>}
+          <Findings findings={ending.same} canWatch={false} />
+        </>
       )}
       <p>
-        <button type="button" class="link" onClick={() => void lab.returnToResult()}>
+        <button type="button" class="link" onClick={() => void lab.showUnchanged("first")}>
           Return to the first result
         </button>
       </p>
+    </section>
+  );
+}
+
+/** The end of a run that the visitor has changed before it had a result. */
+function OwnStory({ scene, ending }: { scene: Scene; ending: Ending }) {
+  return (
+    <section class="outcome" aria-live="polite">
+      <Decided />
+      <p>You changed the run on the way. This is how it went:</p>
+      <Findings findings={ending.news} canWatch={false} />
+      <p>
+        <button type="button" class="link" onClick={() => void lab.showUnchanged("first")}>
+          See the result without your changes
+        </button>
+      </p>
+      <NextScene scene={scene} />
     </section>
   );
 }
@@ -272,16 +295,15 @@ function NextScene({ scene }: { scene: Scene }) {
   );
 }
 
-/** What came out of the same clicks in the twin world. */
+/** What came out of the same steps in the twin world. */
 function TwinWorld({ scene }: { scene: Scene }) {
-  const player = lab.present;
-  const isOver = player?.isPlaying === false;
+  const { isPlaying, findings } = lab.visit!;
   return (
     <section class="outcome" aria-live="polite">
       <h2>The twin world</h2>
-      <p>The same clicks, {scene.twin!.what}.</p>
-      {isOver && <p class="idea">{scene.twin!.tell(player.experiment)}</p>}
-      <button type="button" class="go" onClick={() => lab.leaveTwin()}>
+      <p>The same steps, {scene.twin!.what}.</p>
+      {!isPlaying && <p class="idea">{findings?.[0]?.text}</p>}
+      <button type="button" class="go" onClick={() => void lab.showUnchanged("first")}>
         Back to the first world
       </button>
     </section>

@@ -14,11 +14,10 @@ export function whoAnswered(
     const { acknowledged } = told;
     const verb = kind === "get" ? "answered" : "wrote it to disk";
     const others = acknowledged.filter((id) => !keepers.includes(id));
-    const isEmpty = others.every((id) => experiment.held(id, key).length === 0);
     const standIn =
       kind === "get"
-        ? ` ${list(others)} answered in place of others that are out of reach${isEmpty ? ", and knew no copy" : ""}.`
-        : ` ${list(others)} will pass it on to others that are out of reach now.`;
+        ? ` ${list(others)} answered in place of others that were out of reach.`
+        : ` ${list(others)} took it for others that were out of reach.`;
     const anew = ` This “${added}” is a new one, even if there was one before.`;
     return `${list(acknowledged)} ${verb}.${others.length === 0 ? "" : standIn}${added === undefined ? "" : anew}`;
   }

@@ -2,7 +2,7 @@ import type { NodeId } from "@coterie/core";
 import type { Act } from "../world/act.ts";
 import type { Experiment, ShownCall } from "../world/experiment.ts";
 import { isCalm } from "../world/opinions.ts";
-import type { Beat } from "../world/player.ts";
+import { type Beat, NOTICED_MS } from "../world/player.ts";
 
 interface WriteOptions {
   readonly w?: number;
@@ -38,9 +38,6 @@ export function get(
 export function part(some: readonly NodeId[], others: readonly NodeId[]): Act[] {
   return some.flatMap((from) => others.map((to): Act => ({ type: "cut", from, to })));
 }
-
-/** After this time, the machines know who is off or out of reach, and ask others instead. */
-export const NOTICED_MS = 8_000;
 
 /** Cuts the first machine that keeps a key, and one that does not, off from the three others. */
 export function cutInTwo(key: string): Beat {

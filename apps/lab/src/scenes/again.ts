@@ -47,10 +47,9 @@ export const again: Scene = {
       ],
     },
     {
-      text(experiment) {
-        const [name] = names(experiment, NAMED);
-        return `“In doubt.” Her order has a name that no other order has${name === undefined ? "" : `: ${name}`}. Let her send it again, with the same name.`;
-      },
+      recap: (experiment) =>
+        `“In doubt.” Her order has a name that no other order has: ${list(names(experiment, NAMED))}.`,
+      text: "Let her send the order again, with the same name.",
       button: "Send the same order again",
       beats: [{ acts: () => [{ type: "retry", client: "alice" }], restMs: 200 }],
     },

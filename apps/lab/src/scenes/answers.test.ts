@@ -33,13 +33,13 @@ class Visitor {
   }
 
   async do(acts: readonly Act[], thenMs = 0): Promise<void> {
-    for (const act of acts) this.player.do(act);
+    for (const act of acts) this.experiment.do(act);
     await this.player.advance(thenMs);
   }
 
   /** What a client was told: "ok", what it read, or how it failed. */
   async ask(act: Act): Promise<string> {
-    this.player.ask([act]);
+    this.player.do(act);
     await this.player.finish();
     const { told } = this.last;
     return told?.outcome === "ok" && "values" in told ? told.values.join() : told!.outcome;

@@ -1,8 +1,8 @@
 import { ms } from "../words.ts";
 import type { Act } from "../world/act.ts";
 import type { Experiment, ShownCall } from "../world/experiment.ts";
-import type { Beat } from "../world/player.ts";
-import { during, get, NOTICED_MS, part, put, tookMs } from "./acts.ts";
+import { type Beat, NOTICED_MS } from "../world/player.ts";
+import { during, get, lastCall, part, put, tookMs } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 const FIRST = "photo";
@@ -34,7 +34,11 @@ export const bookmark: Scene = {
   bet: {
     question: "Does she see her own comment?",
     choices: ["Yes, it was saved", "No"],
-    outcome: ({ calls: [, read] }) => (read?.told ? Number(valuesOf(read) === "") : undefined),
+    outcome(experiment) {
+      const read = lastCall(experiment, { kind: "get" });
+      if (lastCall(experiment, { kind: "put" })?.told?.outcome !== "ok") return undefined;
+      return ["Nice!", ""].findIndex((comment) => read !== undefined && comment === valuesOf(read));
+    },
     decidedInStep: 1,
   },
   settings: {
@@ -53,12 +57,14 @@ export const bookmark: Scene = {
       beats: [{ acts: () => OCEAN }, ...commentAndReload(FIRST, "Nice!", get("alice", FIRST))],
     },
     {
-      text: "She was faster than the copy. Now she comments on a video, and keeps a bookmark: a short note of what she has seen. Her read shows it to the machine.",
+      recap: "She was faster than the copy.",
+      text: "Now she comments on a video, and keeps a bookmark: a short note of what she has seen. Her read shows it to the machine.",
       button: "Again, with a bookmark",
       beats: commentAndReload(SECOND, "Wow!", getWithBookmark),
     },
     {
-      text: "The machine knew that it lacked something, and asked Europe. Is every read so slow now?",
+      recap: "The machine knew that it lacked something, and asked Europe.",
+      text: "Is every read with a bookmark slow?",
       button: "Reload once more",
       beats: [{ acts: () => [getWithBookmark], restMs: 100 }],
     },

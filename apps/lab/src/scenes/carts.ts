@@ -48,14 +48,16 @@ export const carts: Scene = {
       ],
     },
     {
-      text: "Each side has a cart of its own. When the wires are mended, the machines will exchange what they have.",
+      recap: "Each side has a cart of its own.",
+      text: "When the wires are mended, the machines will exchange what they have.",
       button: "Mend the wires",
       beats: mendUntil((experiment) =>
         experiment.primaries(KEY).every((id) => valuesAt(experiment, id, KEY).length === 2),
       ),
     },
     {
-      text: "Each machine that keeps the carts has both now. Let Ann read both, and put everything into one.",
+      recap: "Each machine that keeps the carts has both now.",
+      text: "Let Ann read the cart, and put everything that she finds into one.",
       button: "Ann tidies up",
       beats: [
         { acts: () => [get("ann", KEY)] },

@@ -1,7 +1,7 @@
 import { list } from "../words.ts";
 import type { Experiment } from "../world/experiment.ts";
-import type { Beat } from "../world/player.ts";
-import { get, lastCall, NOTICED_MS, put } from "./acts.ts";
+import { type Beat, NOTICED_MS } from "../world/player.ts";
+import { get, lastCall, put } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 const KEYS = [..."ABCDEFGHIJKL"];
@@ -69,7 +69,8 @@ export const cells: Scene = {
       beats: [{ acts: () => KEYS.map((key) => put("alice", key, key, { w: 3 })), restMs: 200 }],
     },
     {
-      text: `The three machines of a cell have the same letters. Now ${list(FAILED)} will fail.`,
+      recap: "The three machines of a cell have the same letters.",
+      text: `Now ${list(FAILED)} will fail.`,
       button: `Switch ${list(FAILED)} off`,
       beats: [switchOff(...FAILED)],
     },

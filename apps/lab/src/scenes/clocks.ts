@@ -1,5 +1,15 @@
 import { list, ms } from "../words.ts";
-import { get, lastCall, mendUntil, NOTICED_MS, othersOf, part, put, valuesAt } from "./acts.ts";
+import { NOTICED_MS } from "../world/player.ts";
+import {
+  get,
+  isEqualEverywhere,
+  lastCall,
+  mendUntil,
+  othersOf,
+  part,
+  put,
+  valuesAt,
+} from "./acts.ts";
 import { compareLogicalClocks } from "./logical-clocks.ts";
 import type { Finding, Scene } from "./scene.ts";
 
@@ -15,11 +25,10 @@ export const clocks: Scene = {
   bet: {
     question: "Which price is left when the wires are mended?",
     choices: ["12, the later one", "10, the earlier one", "Both, side by side"],
-    outcome: (experiment) => {
-      const [a] = experiment.primaries(KEY);
-      const [left, ...more] = valuesAt(experiment, a!, KEY);
-      if (experiment.clicks.every(({ act }) => act.type !== "heal")) return undefined;
-      return more.length > 0 ? 2 : left === "12" ? 0 : 1;
+    outcome(experiment) {
+      if (!isEqualEverywhere(experiment, KEY)) return undefined;
+      const left = valuesAt(experiment, experiment.primaries(KEY)[0]!, KEY);
+      return ["12", "10", "10,12"].indexOf(left.sort().join());
     },
   },
   settings: {
@@ -60,7 +69,8 @@ export const clocks: Scene = {
       ],
     },
     {
-      text: "Both were told “ok”. When the wires are mended, the machines will keep the write with the latest time.",
+      recap: "Both were told “ok”.",
+      text: "When the wires are mended, the machines will keep the write with the latest time.",
       button: "Mend the wires",
       beats: mendUntil((experiment) => {
         const held = experiment.primaries(KEY).map((id) => valuesAt(experiment, id, KEY).join());

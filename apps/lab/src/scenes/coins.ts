@@ -1,7 +1,7 @@
 import type { NodeId } from "@coterie/core";
 import type { Act } from "../world/act.ts";
 import type { Experiment } from "../world/experiment.ts";
-import { get, lastCall, put, valuesAt } from "./acts.ts";
+import { get, isEqualEverywhere, lastCall, put, valuesAt } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 const ANN = "Ann has";
@@ -25,7 +25,9 @@ function freeNode(experiment: Experiment): NodeId {
 
 /** What all purses had together at the end of a step. */
 function sumAfter(experiment: Experiment, step: number): number | undefined {
-  const next = experiment.clicks.find(({ act }) => act.type === "step" && act.number === step + 1);
+  const next = experiment.timeline.find(
+    ({ act }) => act.type === "step" && act.number === step + 1,
+  );
   const written = (key: string): number => {
     const call = experiment.calls.findLast(
       (each) =>
@@ -36,7 +38,7 @@ function sumAfter(experiment: Experiment, step: number): number | undefined {
     );
     return Number(call?.value ?? 0);
   };
-  const isOver = experiment.clicks.some(({ act }) => act.type === "step" && act.number === step);
+  const isOver = experiment.timeline.some(({ act }) => act.type === "step" && act.number === step);
   return isOver ? written(ANN) + written(BEN) : undefined;
 }
 
@@ -49,8 +51,8 @@ export const transfer: Scene = {
     question: "Ann had 100 coins, and Ben none. How many do both have together now?",
     choices: ["100 coins", "90 coins", "110 coins"],
     outcome: (experiment) => {
-      const sum = sumAfter(experiment, 2);
-      return sum === undefined ? undefined : [100, 90, 110].indexOf(sum);
+      if (![ANN, BEN].every((key) => isEqualEverywhere(experiment, key))) return undefined;
+      return [100, 90, 110].indexOf(coins(experiment, ANN) + coins(experiment, BEN));
     },
     decidedInStep: 2,
   },
@@ -76,7 +78,8 @@ export const transfer: Scene = {
       ],
     },
     {
-      text: "Ten coins are missing. Once more from the start: this time the clerk will first write a note, with what Ann and Ben are to have in the end. The connection will break again. But then a colleague will find the note.",
+      recap: "Ten coins are missing.",
+      text: "Once more from the start: this time the clerk will first write a note, with what Ann and Ben are to have in the end. The connection will break again. But then a colleague will find the note.",
       button: "Do it with a note",
       beats: [
         // The old wire stays cut. So the write that is stuck there never arrives.
@@ -102,7 +105,7 @@ export const transfer: Scene = {
   surprise(experiment): Finding[] | undefined {
     const [without, withNote] = [sumAfter(experiment, 2), sumAfter(experiment, 3)];
     if (without === 100 || withNote !== 100 || coins(experiment, BEN) !== 10) return undefined;
-    const steps = experiment.clicks.filter(({ act }) => act.type === "step" && act.number > 0);
+    const steps = experiment.timeline.filter(({ act }) => act.type === "step" && act.number > 0);
     return [
       {
         subject: "No note",

@@ -20,10 +20,7 @@ function keepers(experiment: Experiment): string[] {
 
 /** Whether the new recipe is on no disk, not even as a hint. */
 function isLost(experiment: Experiment): boolean {
-  const versions = experiment.nodes
-    .flatMap((id) => experiment.held(id, KEY))
-    .flatMap((row) => row.versions);
-  return versions.every((version) => experiment.valueOf(version) !== VALUE);
+  return !experiment.nodes.some((id) => experiment.hasValue(id, KEY, VALUE));
 }
 
 export const comparing: Scene = {
@@ -59,7 +56,8 @@ export const comparing: Scene = {
       ],
     },
     {
-      text: "A neighbour keeps the new recipe for the machine that is off. It has a yellow frame.",
+      recap: "A neighbour keeps the new recipe for the machine that is off. It has a yellow frame.",
+      text: "The neighbour’s disk is going to burn.",
       button: "Burn the neighbour’s disk",
       shows: { keys: [KEY], showsTrees: true },
       beats: [
@@ -73,7 +71,8 @@ export const comparing: Scene = {
       ],
     },
     {
-      text: "Nobody keeps the new recipe for the machine any more. When it is back, the machines will compare their trees of checksums, from the top down. You see the trees below the picture.",
+      recap: "Nobody keeps the new recipe for the machine any more.",
+      text: "When the machine is back, the machines will compare their trees of checksums, from the top down. You see the trees below the picture.",
       button: "Switch it on, and wait",
       beats: [
         {
@@ -98,7 +97,7 @@ export const comparing: Scene = {
 
 function findings(experiment: Experiment): Finding[] | undefined {
   const node = absent(experiment);
-  const startedMs = experiment.clicks.find(({ act }) => act.type === "start")?.atMs;
+  const startedMs = experiment.timeline.find(({ act }) => act.type === "start")?.atMs;
   const written = lastCall(experiment, { value: VALUE });
   const repair = repairOf(experiment, node);
   if (startedMs === undefined || repair === undefined || written === undefined) return undefined;

@@ -75,10 +75,10 @@ export const crowd: Scene = {
 };
 
 function answered(experiment: Experiment, step: number): number {
-  const beganMs = experiment.clicks.find(
+  const beganMs = experiment.timeline.find(
     ({ act }) => act.type === "step" && act.number === step,
   )!.atMs;
-  const endMs = experiment.clicks.find(
+  const endMs = experiment.timeline.find(
     ({ act }) => act.type === "step" && act.number === step + 1,
   )?.atMs;
   return experiment.calls.filter(

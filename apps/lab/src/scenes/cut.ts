@@ -31,7 +31,8 @@ export const cut: Scene = {
       beats: [cutInTwo(STRICT)],
     },
     {
-      text: "The sides do not hear each other any more. For seat 7 there is a strict rule: three machines keep each seat, and two of these three must say “ok”.",
+      recap: "The sides do not hear each other any more.",
+      text: "For seat 7 there is a strict rule: three machines keep each seat, and two of these three must say “ok”.",
       button: "Both book seat 7",
       beats: [
         {
@@ -51,7 +52,8 @@ export const cut: Scene = {
       ],
     },
     {
-      text: "Both have a ticket for seat 8. What will the two sides say when the wires are mended?",
+      recap: "Both have a ticket for seat 8.",
+      text: "What will the two sides say when the wires are mended?",
       button: "Mend the wires",
       beats: mendUntil((experiment) =>
         experiment.primaries(SLOPPY).every((id) => valuesAt(experiment, id, SLOPPY).length === 2),

@@ -62,8 +62,7 @@ export const didItHappen: Scene = {
   bet: {
     question: "How many of the four orders arrive?",
     choices: ["None", "One", "Two", "Three", "All four"],
-    outcome: (experiment) =>
-      experiment.clicks.length > 0 ? arrived(experiment).length : undefined,
+    outcome: (experiment) => arrived(experiment).length,
   },
   settings: { seed: 1, nodes: 5, clients: { alice: HOME } },
   keys: ORDERS.map(({ item }) => item),
@@ -75,7 +74,8 @@ export const didItHappen: Scene = {
       beats,
     },
     {
-      text: "Alice has seen the same four times: a second of silence. Now look at the machines.",
+      recap: "Alice has seen the same four times: a second of silence.",
+      text: "Now look at the machines.",
       button: "Show what happened",
       beats: [{ acts: () => [] }],
     },

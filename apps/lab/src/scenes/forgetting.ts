@@ -1,6 +1,6 @@
 import { ms } from "../words.ts";
 import type { Experiment } from "../world/experiment.ts";
-import { during, hasTombstone, lastCall, put, valuesAt } from "./acts.ts";
+import { during, hasTombstone, holdersOf, lastCall, put } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 const KEY = "secret";
@@ -16,7 +16,7 @@ function tombstones(experiment: Experiment): number {
 }
 
 function backMs(experiment: Experiment): number | undefined {
-  return experiment.clicks.find(({ act }) => act.type === "start")?.atMs;
+  return experiment.timeline.find(({ act }) => act.type === "start")?.atMs;
 }
 
 export const forgetting: Scene = {
@@ -28,8 +28,10 @@ export const forgetting: Scene = {
     question: "Does the deleted message come back with it?",
     choices: ["Yes, that machine never heard of the delete", "No, the others remember the delete"],
     outcome: (experiment) => {
-      if (backMs(experiment) === undefined) return undefined;
-      return experiment.nodes.some((id) => valuesAt(experiment, id, KEY).length > 0) ? 0 : 1;
+      if (lastCall(experiment, { kind: "delete" })?.told?.outcome !== "ok") return undefined;
+      const holders = holdersOf(experiment, KEY, VALUE);
+      if (holders.length === 0) return 1;
+      return holders.some((id) => id !== sleeper(experiment)) ? 0 : undefined;
     },
   },
   settings: {
@@ -58,7 +60,9 @@ export const forgetting: Scene = {
       ],
     },
     {
-      text: "The notes are still there after 40 seconds. The machine that was off still has the message.",
+      recap:
+        "The notes are still there after 40 seconds. The machine that is off still has the message.",
+      text: "Next, the machine will be switched on again.",
       button: "Switch it on again",
       beats: [
         {

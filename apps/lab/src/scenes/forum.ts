@@ -24,7 +24,8 @@ export const forum: Scene = {
     outcome(experiment) {
       const [question, answer] = [QUESTION, ANSWER].map((key) => readByCarol(experiment, key));
       if (question === undefined || answer === undefined) return undefined;
-      return question === "" ? 2 : answer === "" ? 1 : 0;
+      if (question === "") return answer === "" ? undefined : 2;
+      return answer === "" ? 1 : 0;
     },
   },
   settings: {
@@ -57,7 +58,8 @@ export const forum: Scene = {
       ],
     },
     {
-      text: "Ann and Ben were both told “ok”. What will Carol see, if she looks now?",
+      recap: "Ann and Ben were both told “ok”.",
+      text: "What will Carol see, if she looks now?",
       button: "Let Carol look",
       beats: [{ acts: () => [get("carol", QUESTION), get("carol", ANSWER)], restMs: 100 }],
     },

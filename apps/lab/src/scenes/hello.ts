@@ -20,8 +20,9 @@ export const hello: Scene = {
     question: "On how many of the five machines will her word be?",
     choices: ["One", "Three", "All five"],
     outcome(experiment) {
-      const count = holdersOf(experiment, KEY, WORD).length;
-      return count === 0 ? undefined : [1, 3, 5].indexOf(count);
+      // A neighbour that keeps the word for a machine that is off has it as well.
+      const holders = experiment.nodes.filter((id) => experiment.hasValue(id, KEY, WORD));
+      return [1, 3, 5].indexOf(holders.length);
     },
     decidedInStep: 1,
   },
@@ -38,12 +39,14 @@ export const hello: Scene = {
       ],
     },
     {
-      text: "Bob wants to know the word. But the machine that he asks does not have it.",
+      recap: "Bob’s machine does not have the word.",
+      text: "Bob is going to ask his machine for the word.",
       button: "Bob asks",
       beats: [{ acts: () => [get("bob", KEY)], restMs: 10 }],
     },
     {
-      text: "His machine knew which others have the word, and asked them. What if the machine that Alice wrote to is switched off?",
+      recap: "His machine knew which others have the word, and asked them.",
+      text: "What if the machine that Alice wrote to is switched off?",
       button: "Switch it off, and ask again",
       beats: [
         {
@@ -58,7 +61,7 @@ export const hello: Scene = {
     const written = lastCall(experiment, { client: "alice" });
     const asked = experiment.calls.filter(({ client, key }) => client === "bob" && key === KEY);
     const [first, second] = asked;
-    const killed = experiment.clicks.find(({ act }) => act.type === "kill");
+    const killed = experiment.timeline.find(({ act }) => act.type === "kill");
     if (written?.told?.outcome !== "ok" || killed === undefined || !heard(experiment))
       return undefined;
     if (first === undefined || second === undefined || killed.atMs > second.beganMs)

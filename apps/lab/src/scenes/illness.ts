@@ -46,7 +46,8 @@ export const illness: Scene = {
       ],
     },
     {
-      text: "No machine has noticed anything. Let Alice save a photo, and wait for two copies.",
+      recap: "No machine has noticed anything.",
+      text: "Let Alice save a photo, and wait for two copies.",
       button: "Save with two copies",
       beats: [{ acts: () => [put("alice", KEY, "beach", { w: 2 })], restMs: 50 }],
     },
@@ -56,17 +57,16 @@ export const illness: Scene = {
       beats: [{ acts: () => [put("alice", KEY, "hills", { w: 3, strict: true })], restMs: 50 }],
     },
     {
-      text: (experiment) =>
-        `Alice’s password is a linearizable key: the machines agree on each change. Usually ${ill(experiment)} leads that, and it has the slow disk. Let her change the password.`,
+      text: "Alice’s password is a linearizable key: the machines agree on each change. Usually the machine with the slow disk leads that. Let her change the password.",
       button: "Change the password",
-      shows: { keys: [LINEARIZABLE] },
+      shows: { keys: [KEY, LINEARIZABLE], lines: 2 },
       beats: [{ acts: () => [put("alice", LINEARIZABLE, "tulip")], restMs: 50 }],
     },
   ],
   surprise: findings,
   idea: "A machine can answer every ping, and still be too slow to use. If you wait for two of three copies, you do not notice one slow machine. That holds for linearizable keys too, because any two machines can agree. If you wait for all three, you are as slow as the slowest.",
   question:
-    "Choose the machine that Alice asks, and slow its disk as well. Then let her write, and wait for two machines. Does she notice it now?",
+    "Choose the machine that Alice asks, and slow its disk as well. Then let her write a photo, and wait for two machines. Does she notice it now?",
   answer:
     "Yes. Only one of the three disks is fast now, so the second copy is always on a slow one.",
   isCause: ({ type }) => type === "disk",

@@ -65,8 +65,7 @@ export const leaderDies: Scene = {
     outcome(experiment) {
       const usual = experiment.calls.find(({ kind }) => kind === "commit");
       const call = lastCall(experiment, { client: "colleague", kind: "commit" });
-      if (usual === undefined || call?.told === undefined) return undefined;
-      if (call.told.outcome !== "ok") return 0;
+      if (usual === undefined || call?.told?.outcome !== "ok") return undefined;
       return tookMs(call) > 2 * tookMs(usual) ? 1 : 2;
     },
     decidedInStep: 3,
@@ -95,7 +94,8 @@ export const leaderDies: Scene = {
       beats: interrupted(90, 10, "intend"),
     },
     {
-      text: "The clerk is in doubt, and the note is still there. A colleague will read both purses, and then move twenty coins. The note says where to look for the decision: in Ann’s purse.",
+      recap: "The clerk is in doubt, and the note is still there.",
+      text: "A colleague will read both purses, and then move twenty coins. The note says where to look for the decision: in Ann’s purse.",
       button: "Read, and move twenty",
       beats: [readBoth, { acts: () => [commit("colleague", 80, 20)], restMs: 400 }],
     },
@@ -115,7 +115,7 @@ export const leaderDies: Scene = {
   ],
   surprise(experiment): Finding[] | undefined {
     const [ann, ben, write, laterAnn, laterBen] = callsOfColleague(experiment);
-    const [before, after] = experiment.clicks.filter(({ act }) => act.type === "kill");
+    const [before, after] = experiment.timeline.filter(({ act }) => act.type === "kill");
     if (laterBen === undefined || after === undefined) return undefined;
     const read = [ann!, ben!, laterAnn!, laterBen].map(valueIn);
     if (read.join() !== "100,0,70,30" || write!.told?.outcome !== "ok") return undefined;

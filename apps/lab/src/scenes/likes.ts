@@ -81,10 +81,8 @@ export const likes: Scene = {
       "The number shows 10, and the list 20",
     ],
     outcome(experiment) {
-      const values = read(experiment, "carol");
-      if (values.length === 0) return undefined;
-      const { number, list } = shown(values);
-      return number === list ? (number === LIKES ? 1 : 0) : 2;
+      const { number, list } = shown(read(experiment, "carol"));
+      return ["20 20", "10 10", "10 20"].indexOf(`${number} ${list}`);
     },
     decidedInStep: 2,
   },
@@ -137,7 +135,8 @@ export const likes: Scene = {
       ],
     },
     {
-      text: "Each side has counted ten. When the machines meet, they will merge their counters.",
+      recap: "Each side has counted ten.",
+      text: "When the machines meet, they will merge their counters.",
       button: "Mend the wires, and count",
       shows: { keys: [LIKED], lines: 1, haste: 1 },
       beats: [...merging(LIKED), { acts: () => [get("carol", LIKED)] }],
@@ -153,7 +152,8 @@ export const likes: Scene = {
       ],
     },
     {
-      text: "Each side has its own tags. When the wires are mended, the machines will merge them.",
+      recap: "Each side has its own tags.",
+      text: "When the wires are mended, the machines will merge the tags.",
       button: "Mend the wires, and read the tags",
       beats: [...merging(TAGS), { acts: () => [get("carol", TAGS)] }],
     },
@@ -164,7 +164,7 @@ export const likes: Scene = {
     const likes = merged(experiment, LIKED);
     const tags = merged(experiment, TAGS);
     if (values.length === 0 || number === list) return undefined;
-    if (likes === undefined || tags === undefined) return undefined;
+    if (likes === undefined || tags === undefined || tags.includes("fun")) return undefined;
     return [
       {
         subject: "Number",
@@ -180,7 +180,7 @@ export const likes: Scene = {
       },
       {
         subject: "Set",
-        text: `The tags are ${listed(tags.split(", "))}. ${tags.includes("fun") ? "“fun” is there again, because Ben added it while Ann took it out." : "“fun” stays out, although Ben’s side still had it."}`,
+        text: `The tags are ${listed(tags.split(", "))}. “fun” stays out, although Ben’s side still had it.`,
       },
     ];
   },

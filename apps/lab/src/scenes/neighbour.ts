@@ -1,13 +1,12 @@
 import { list, ms } from "../words.ts";
 import type { Experiment } from "../world/experiment.ts";
-import type { Beat } from "../world/player.ts";
+import { type Beat, NOTICED_MS } from "../world/player.ts";
 import {
   during,
   get,
   holdersOf,
   lastCall,
   mendUntil,
-  NOTICED_MS,
   othersOf,
   part,
   put,
@@ -48,8 +47,7 @@ export const neighbour: Scene = {
   bet: {
     question: "2 + 2 is more than 3. So does Bob read the new time?",
     choices: ["Yes, one of his two must know it", "No, he reads the old time"],
-    outcome: (experiment) =>
-      read(experiment) === undefined ? undefined : read(experiment) === NEW ? 0 : 1,
+    outcome: (experiment) => [NEW, OLD].indexOf(read(experiment) ?? ""),
   },
   settings: { seed: 3, nodes: 5, clients: { alice: [KEY, 0], bob: [KEY, 1] } },
   keys: [KEY],
@@ -66,12 +64,15 @@ export const neighbour: Scene = {
       beats: [cutTwoOff, { acts: () => [put("alice", KEY, NEW)], restMs: 300 }],
     },
     {
-      text: "Alice was told “ok”. A neighbour keeps the new time for the two machines that are cut off. Bob is going to ask on their side.",
+      recap:
+        "Alice was told “ok”. A neighbour keeps the new time for the two machines that are cut off.",
+      text: "Bob is going to ask on the other side of the cut.",
       button: "Bob asks for the time",
       beats: [{ acts: () => [get("bob", KEY)] }],
     },
     {
-      text: "Bob has read the old time. What happens when the wires are mended, and nobody reads or writes?",
+      recap: "Bob has read the old time.",
+      text: "What happens when the wires are mended, and nobody reads or writes?",
       button: "Mend the wires",
       beats: mendUntil(
         (experiment) =>
@@ -83,7 +84,7 @@ export const neighbour: Scene = {
   surprise(experiment): Finding[] | undefined {
     const written = lastCall(experiment, { client: "alice", kind: "put", value: NEW });
     const asked = lastCall(experiment, { client: "bob", kind: "get" });
-    const healed = experiment.clicks.findLast(({ act }) => act.type === "heal");
+    const healed = experiment.timeline.findLast(({ act }) => act.type === "heal");
     if (written?.told?.outcome !== "ok" || read(experiment) !== OLD || healed === undefined) {
       return undefined;
     }

@@ -92,10 +92,7 @@ export const newThenOld: Scene = {
   bet: {
     question: "Ann has read 1:0. What does Ben read, after her?",
     choices: ["1:0, because he asks later", "0:0"],
-    outcome(experiment) {
-      const answers = told(experiment, "1:0");
-      return answers && (answers[1] === "1:0" ? 0 : 1);
-    },
+    outcome: (experiment) => ["1:0,1:0", "1:0,0:0"].indexOf(told(experiment, "1:0")?.join() ?? ""),
     decidedInStep: 3,
   },
   settings: {
@@ -132,7 +129,8 @@ export const newThenOld: Scene = {
       beats: goal("1:0"),
     },
     {
-      text: "The copies have not arrived yet. Ann will ask for the score. As soon as she has her answer, Ben will ask.",
+      recap: "The copies have not arrived yet.",
+      text: "Ann will ask for the score. As soon as she has her answer, Ben will ask.",
       button: "What is the score?",
       beats: [ask("ann", false), ask("ben", false)],
     },

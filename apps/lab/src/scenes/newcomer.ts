@@ -27,8 +27,8 @@ export const newcomer: Scene = {
     choices: ["Six to ten", "About half", "Nearly all"],
     outcome(experiment) {
       const moved = experiment.nodes.reduce((sum, id) => sum + gained(experiment, id), 0);
-      if (moved === 0) return undefined;
-      return moved <= COPIES / 4 ? 0 : moved <= (3 * COPIES) / 4 ? 1 : 2;
+      if (moved < 6) return undefined;
+      return moved <= 10 ? 0 : moved <= (3 * COPIES) / 4 ? 1 : 2;
     },
   },
   settings: { seed: 18, nodes: 6, owners: 5, partitions: 128, clients: { alice: "n1", bob: "n3" } },
@@ -43,7 +43,8 @@ export const newcomer: Scene = {
       beats: [{ acts: () => KEYS.map((key) => put("alice", key, key, { w: 3 })), restMs: 200 }],
     },
     {
-      text: `${NEWCOMER} is empty. While it gets its share, Bob will read all letters.`,
+      recap: `${NEWCOMER} is empty.`,
+      text: `While ${NEWCOMER} gets its share, Bob will read all letters.`,
       button: "Give it its share",
       beats: [
         { acts: () => [{ type: "join", node: NEWCOMER }], until: () => true, restMs: 200 },
@@ -64,7 +65,7 @@ export const newcomer: Scene = {
     const elsewhere = experiment.nodes
       .filter((id) => id !== NEWCOMER)
       .reduce((sum, id) => sum + gained(experiment, id), 0);
-    const joined = experiment.clicks.find(({ act }) => act.type === "join");
+    const joined = experiment.timeline.find(({ act }) => act.type === "join");
     if (joined === undefined || share === 0 || copies(experiment) !== COPIES) return undefined;
     const reads = experiment.calls.filter(({ kind }) => kind === "get");
     const answered = reads.filter(({ told }) => told?.outcome === "ok").length;

@@ -21,9 +21,9 @@ function proposedMs({ observed }: Experiment, node: string): number {
 
 /** The machine whose messages wait, and since when. */
 function waiting({
-  clicks,
+  timeline,
 }: Experiment): { readonly node: string; readonly sinceMs: number } | undefined {
-  const last = clicks.findLast(({ act }) => act.type === "hold");
+  const last = timeline.findLast(({ act }) => act.type === "hold");
   return last?.act.type === "hold" ? { node: last.act.from, sinceMs: last.atMs } : undefined;
 }
 
@@ -55,8 +55,8 @@ const meanRound: Beat = {
   until: (experiment) => winner(experiment) !== undefined || areOrdersAnswered(experiment),
 };
 
-function rounds({ clicks, nodes }: Experiment): number {
-  return clicks.filter(({ act }) => act.type === "hold").length / (nodes.length - 1);
+function rounds({ timeline, nodes }: Experiment): number {
+  return timeline.filter(({ act }) => act.type === "hold").length / (nodes.length - 1);
 }
 
 export const nobodyWins: Scene = {
@@ -71,7 +71,10 @@ export const nobodyWins: Scene = {
       "Yes, as long as it likes",
       "Only if it loses a message",
     ],
-    outcome: (experiment) => (rounds(experiment) < ROUNDS / 2 ? undefined : 1),
+    outcome: (experiment) => {
+      if (experiment.orders.some(({ outcome }) => outcome === "done")) return 0;
+      return rounds(experiment) < ROUNDS / 2 ? undefined : 1;
+    },
     decidedInStep: 1,
   },
   settings: { seed: 19, nodes: 7, owners: 5, clients: { ann: "n1", ben: "n4" } },
@@ -92,7 +95,8 @@ export const nobodyWins: Scene = {
       ],
     },
     {
-      text: "Nobody has won, and no machine has done anything wrong. What happens when no message is held back any more?",
+      recap: "Nobody has won, and no machine has done anything wrong.",
+      text: "What happens when no message is held back any more?",
       button: "Let all messages go",
       beats: [
         {
@@ -105,7 +109,7 @@ export const nobodyWins: Scene = {
   ],
   surprise(experiment): Finding[] | undefined {
     const count = rounds(experiment);
-    const home = experiment.clicks.find(({ act }) => act.type === "heal");
+    const home = experiment.timeline.find(({ act }) => act.type === "heal");
     const won = experiment.orders.find(({ outcome }) => outcome === "done");
     if (count < ROUNDS / 2 || home === undefined || won === undefined) return undefined;
     return [

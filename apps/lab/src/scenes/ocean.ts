@@ -1,17 +1,8 @@
 import { ms } from "../words.ts";
 import type { Act } from "../world/act.ts";
 import type { Experiment, ShownCall } from "../world/experiment.ts";
-import {
-  during,
-  get,
-  holdersOf,
-  lastCall,
-  mendUntil,
-  NOTICED_MS,
-  part,
-  put,
-  tookMs,
-} from "./acts.ts";
+import { NOTICED_MS } from "../world/player.ts";
+import { during, get, holdersOf, lastCall, mendUntil, part, put, tookMs } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 const KEY = "trip";
@@ -44,7 +35,8 @@ export const ocean: Scene = {
       beats: [{ acts: () => [put("alice", KEY, "Rome")], restMs: 300 }],
     },
     {
-      text: "She had her “ok” before America had two copies. She can also wait for two copies in each region.",
+      recap: "She had her “ok” before America had two copies.",
+      text: "She can also wait for two copies in each region.",
       button: "Save in each region",
       beats: [
         { acts: () => [putEach("Bern")], restMs: 100 },
@@ -52,7 +44,8 @@ export const ocean: Scene = {
       ],
     },
     {
-      text: "That took longer, but Bob was sure to see it. Here comes the anchor.",
+      recap: "That took longer, but Bob was sure to see it.",
+      text: "Here comes the anchor.",
       button: "Cut the cable",
       beats: [{ acts: () => part(EUROPE, AMERICA), restMs: NOTICED_MS }],
     },
@@ -65,7 +58,8 @@ export const ocean: Scene = {
       ],
     },
     {
-      text: "Each region has a plan that the other one does not know. Will one of them be lost?",
+      recap: "Each region has a plan that the other one does not know.",
+      text: "Will a plan be lost when the cable is mended?",
       button: "Mend the cable",
       beats: mendUntil(hasCaughtUp, 300),
     },

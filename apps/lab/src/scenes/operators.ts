@@ -1,7 +1,8 @@
 import { ms } from "../words.ts";
 import type { Act } from "../world/act.ts";
-import type { Experiment } from "../world/experiment.ts";
-import { areOrdersAnswered, NOTICED_MS, part } from "./acts.ts";
+import { type Experiment, endOf } from "../world/experiment.ts";
+import { NOTICED_MS } from "../world/player.ts";
+import { areOrdersAnswered, part } from "./acts.ts";
 import type { Finding, Scene } from "./scene.ts";
 
 const FEW = ["n1", "n2"];
@@ -31,9 +32,8 @@ export const operators: Scene = {
       "Each machine follows the order that it hears first",
     ],
     outcome({ orders }) {
-      const [one, other] = orders;
-      if (one?.endMs === undefined || other?.endMs === undefined) return undefined;
-      return one.outcome === "done" && other.outcome === "done" ? 0 : 1;
+      const ends = orders.map(endOf).sort().join();
+      return ["done,done", "done,refused"].indexOf(ends);
     },
     decidedInStep: 1,
   },
@@ -51,7 +51,8 @@ export const operators: Scene = {
       ],
     },
     {
-      text: "Six machines keep data now. Next, the wires will be cut: two of the six will be on Ann’s side, and four on Ben’s. Then both will order to add n7.",
+      recap: "Six machines keep data now.",
+      text: "Next, the wires will be cut: n1 and n2 will be on Ann’s side, and the others on Ben’s. Then both will order to add n7.",
       button: "Cut, and order again",
       beats: [
         { acts: () => part(FEW, MOST), restMs: NOTICED_MS },

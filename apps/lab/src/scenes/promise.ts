@@ -23,8 +23,8 @@ export const promise: Scene = {
     question: "She gets her “ok”. Then lightning strikes one machine. Is the chapter safe?",
     choices: ["Yes, “ok” means stored", "Yes, there are two more copies", "No, it can be gone"],
     outcome: (experiment) => {
-      const burnt = experiment.clicks.some(({ act }) => act.type === "burn");
-      return burnt ? (holdersOf(experiment, ONE, ONE).length > 0 ? 1 : 2) : undefined;
+      if (lastCall(experiment, { value: ONE })?.told?.outcome !== "ok") return undefined;
+      return holdersOf(experiment, ONE, ONE).length > 0 ? 1 : 2;
     },
     decidedInStep: 2,
   },
@@ -50,22 +50,25 @@ export const promise: Scene = {
       ],
     },
     {
-      text: "She has her “ok”. The two other copies are still on their way.",
+      recap: "She has her “ok”. The two other copies are still on their way.",
+      text: "Lightning is going to strike the machine that Alice wrote to.",
       button: "Let lightning strike",
       beats: [
         { acts: (experiment) => [{ type: "burn", node: homeFor(experiment, ONE) }], restMs: 1_500 },
       ],
     },
     {
-      text: "Chapter 1 is gone. Let her save chapter 2 at another machine, and this time wait for two copies.",
+      recap: "Chapter 1 is gone.",
+      text: "Let her save chapter 2 at another machine, and this time wait for two copies.",
       button: "Save with two copies",
       beats: [
         {
           acts: (experiment) => {
-            const home = secondHome(experiment);
-            const others = experiment.nodes.filter((id) => id !== home);
+            const [home, near, far] = experiment.primaries(TWO) as [string, string, string];
             return [
-              ...others.map((to) => ({ type: "delay", from: home, to, ms: WIRE_MS }) as const),
+              { type: "delay", from: home, to: near, ms: WIRE_MS },
+              // The third copy needs longer than the second one and its answer.
+              { type: "delay", from: home, to: far, ms: 3 * WIRE_MS },
               { type: "move", client: "alice", node: home },
               get("alice", "desk", { r: 1 }),
             ];
@@ -75,17 +78,20 @@ export const promise: Scene = {
       ],
     },
     {
-      text: "She has her “ok” again. This time only one copy is still on its way.",
+      recap: "She has her “ok” again. This time only one copy is still on its way.",
+      text: "Lightning is going to strike her new machine.",
       button: "Let lightning strike again",
       beats: [
-        { acts: (experiment) => [{ type: "burn", node: secondHome(experiment) }], restMs: 1_500 },
+        { acts: (experiment) => [{ type: "burn", node: homeFor(experiment, TWO) }], restMs: 1_500 },
+        // The third copy was lost on its way. The machine that has the second one sends it again.
+        { acts: () => [], until: (experiment) => holdersOf(experiment, TWO, TWO).length > 1 },
       ],
     },
   ],
   surprise(experiment): Finding[] | undefined {
     const [first, second] = [ONE, TWO].map((key) => lastCall(experiment, { key, kind: "put" }));
     if (first?.told?.outcome !== "ok" || second?.told?.outcome !== "ok") return undefined;
-    const burnt = experiment.clicks.filter(({ act }) => act.type === "burn");
+    const burnt = experiment.timeline.filter(({ act }) => act.type === "burn");
     const [lost, saved] = [ONE, TWO].map((key) => holdersOf(experiment, key, key));
     if (burnt.length < 2 || lost!.length > 0 || saved!.length === 0) return undefined;
     return [
@@ -108,8 +114,3 @@ export const promise: Scene = {
     "The two others that have it. But if you switch the first machine on again before that, it gets its copy back, and you have to burn three.",
   isCause: ({ type }) => type === "burn",
 };
-
-function secondHome(experiment: Experiment): string {
-  const [burnt] = experiment.primaries(ONE);
-  return experiment.primaries(TWO).find((id) => id !== burnt)!;
-}

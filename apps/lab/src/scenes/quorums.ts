@@ -40,7 +40,7 @@ function answers(
       ({ client, key, beganMs }) =>
         client === "bob" && key === KEY && beganMs >= (written?.endMs ?? Number.POSITIVE_INFINITY),
     );
-    if (call?.told === undefined || !("values" in call.told)) return [];
+    if (call?.told?.outcome !== "ok" || !("values" in call.told)) return [];
     return [{ read: call.told.values.join(), set, call }];
   });
 }
@@ -50,10 +50,15 @@ function stale(experiment: Experiment, index: number): number | undefined {
   return all.length < TRIES ? undefined : all.filter(({ read, set }) => read !== set).length;
 }
 
+/** Whether Bob has read old prices in the first two rounds, and none in the last one. */
+function isOnlyLastFresh(experiment: Experiment): boolean {
+  const [one = 0, two = 0, three] = ROUNDS.map((_, index) => stale(experiment, index));
+  return one > 0 && two > 0 && three === 0;
+}
+
 /** The new prices, and what Bob read instead. */
 function told(experiment: Experiment, index: number): string {
   const all = answers(experiment, index);
-  if (all.length === 0) return "";
   const read = list(all.map((answer) => answer.read || "nothing"));
   return `Alice set ${list(all.map(({ set }) => set))}. Bob read ${read}.`;
 }
@@ -67,11 +72,8 @@ export const quorums: Scene = {
     question:
       "Alice waits for some machines, and Bob asks some. How many must that be together, so that he never reads an old price?",
     choices: ["Two", "Three", "Four", "Six"],
-    outcome(experiment) {
-      const counts = ROUNDS.map((_, index) => stale(experiment, index));
-      if (counts.includes(undefined)) return undefined;
-      return counts.indexOf(0);
-    },
+    // A round without an old price proves nothing, so no run decides for two or three.
+    outcome: (experiment) => (isOnlyLastFresh(experiment) ? 2 : undefined),
   },
   settings: { seed: 17, nodes: 5, clients: { alice: [KEY, 0], bob: [KEY, 1] } },
   keys: [KEY],
@@ -98,27 +100,24 @@ export const quorums: Scene = {
       ],
     },
     {
-      text: (experiment) =>
-        `${told(experiment, 0)} Each copy came too late. Next, he will ask two machines, and take the newer price.`,
+      recap: (experiment) => `${told(experiment, 0)} Each copy came too late.`,
+      text: "Next, Bob will ask two machines, and take the newer price.",
       button: "One and two",
       beats: round(1),
     },
     {
-      text: (experiment) =>
-        `${told(experiment, 1)} Neither of the two that he asked had the new price. Next, she will wait for two machines as well.`,
+      recap: (experiment) =>
+        `${told(experiment, 1)} Neither of the two that he asked had the new price.`,
+      text: "Next, Alice will wait for two machines as well.",
       button: "Two and two",
       beats: round(2),
     },
   ],
   surprise(experiment): Finding[] | undefined {
-    const counts = ROUNDS.map((_, index) => stale(experiment, index));
-    const [one, two, three] = counts;
-    if (one === undefined || two === undefined || one === 0 || two === 0 || three !== 0) {
-      return undefined;
-    }
+    if (!isOnlyLastFresh(experiment)) return undefined;
     return ROUNDS.map(({ w, r }, index) => {
       const { call } = answers(experiment, index)[0]!;
-      const count = counts[index]!;
+      const count = stale(experiment, index)!;
       return {
         subject: `${w} + ${r}`,
         text:

@@ -5,8 +5,10 @@ import { RING } from "../world/observations.ts";
 import type { Beat } from "../world/player.ts";
 
 interface Step {
-  /** What is about to happen, if need be with figures of the steps before it. */
-  readonly text: string | ((experiment: Experiment) => string);
+  /** What the step before has left. It is said only if the visitor has changed nothing. */
+  readonly recap?: string | ((experiment: Experiment) => string);
+  /** What is about to happen. */
+  readonly text: string;
   /** What the button says. */
   readonly button: string;
   /** What the stage shows from this step on. Default: the same as before. */
@@ -24,7 +26,7 @@ export interface Finding {
   readonly toMs?: number;
 }
 
-/** A second world that gets the same clicks, and in which one thing is different. */
+/** A second world that gets the same steps, and in which one thing is different. */
 interface Twin {
   /** What is different. */
   readonly what: string;
@@ -49,9 +51,9 @@ export interface Scene {
   readonly bet: {
     readonly question: string;
     readonly choices: readonly string[];
-    /** The choice that came true. Undefined while the cluster has not shown it. */
+    /** The choice that came true, also in a run that the visitor has changed. Undefined or -1 if none did. */
     readonly outcome: (experiment: Experiment) => number | undefined;
-    /** The step after which the visitor is told who won. Default: the last one. */
+    /** The step at whose end `outcome` looks at the cluster. Default: the last one. */
     readonly decidedInStep?: number;
   };
   readonly settings: Settings;
@@ -81,7 +83,10 @@ export interface Scene {
   readonly steps: readonly Step[];
   /** Until this step has begun, only the clients can be seen. */
   readonly curtainUntilStep?: number;
-  /** Undefined as long as the cluster has not done what the scene is about. */
+  /**
+   * What came out. It looks at the cluster when the last step ends, and only if the visitor has changed nothing.
+   * Undefined if the cluster has not done what the scene is about.
+   */
   readonly surprise: (experiment: Experiment) => readonly Finding[] | undefined;
   readonly twin?: Twin;
   /** What to take home. */
@@ -103,6 +108,17 @@ export function sceneAfter(scene: Scene, steps: number): Scene {
   if (last === undefined) return scene;
   const { showsRing: _, ...others } = scene;
   return { ...others, ...last.shows! };
+}
+
+/** The scene in its twin world. Its one finding is what the twin tells. */
+export function twinOf(scene: Scene): Scene {
+  const { settings, steps, tell } = scene.twin!;
+  return {
+    ...scene,
+    settings: { ...scene.settings, ...settings },
+    steps: scene.steps.slice(0, steps),
+    surprise: (experiment) => [{ subject: "Twin", text: tell(experiment) }],
+  };
 }
 
 /** Whether a scene shows a message. */

@@ -45,11 +45,7 @@ export const sleeping: Scene = {
   bet: {
     question: "Which record does the store have after that?",
     choices: ["98, because it arrives last", "99, because the sleeper is too late", "98 and 99"],
-    outcome(experiment) {
-      const values = left(experiment);
-      if (refusers(experiment).length === 0) return undefined;
-      return values.length > 1 ? 2 : values[0] === "98" ? 0 : 1;
-    },
+    outcome: (experiment) => ["98", "99", "98,99"].indexOf(left(experiment).join()),
     decidedInStep: 3,
   },
   settings: {
@@ -129,7 +125,7 @@ export const sleeping: Scene = {
     const home = experiment.homes.get("alice")!;
     const refused = refusers(experiment);
     const values = left(experiment);
-    const [woke, wokeAgain] = experiment.clicks.filter(({ act }) => act.type === "resume");
+    const [woke, wokeAgain] = experiment.timeline.filter(({ act }) => act.type === "resume");
     if (refused.length === 0 || values.length < 2 || woke === undefined) return undefined;
     const read = lastCall(experiment, { client: "ben", kind: "get", key: GUARDED })?.told;
     const fencedBy = fencer(experiment);

@@ -8,7 +8,7 @@ const SLEEPER = "n4";
 const DEAD = "n6";
 
 function actAt(experiment: Experiment, type: string): number | undefined {
-  return experiment.clicks.find(({ act }) => act.type === type)?.atMs;
+  return experiment.timeline.find(({ act }) => act.type === type)?.atMs;
 }
 
 /** When the first and the last of the others said so. */
@@ -43,9 +43,9 @@ export const suspicion: Scene = {
       "Only the one without power",
     ],
     outcome: (experiment) => {
-      if (said(experiment, DEAD, "dead") === undefined) return undefined;
-      if (said(experiment, RIGHT!, "dead") !== undefined) return 0;
-      return said(experiment, SLEEPER, "dead") === undefined ? 2 : 1;
+      const givenUp = experiment.nodes.filter((id) => said(experiment, id, "dead") !== undefined);
+      const choices = [[LEFT, RIGHT, SLEEPER, DEAD], [SLEEPER, DEAD], [DEAD]];
+      return choices.findIndex((ids) => ids.join() === givenUp.join());
     },
   },
   settings: { seed: 16, nodes: 7, clients: {} },
@@ -65,8 +65,9 @@ export const suspicion: Scene = {
       ],
     },
     {
-      text: (experiment) =>
-        `${LEFT} got no answer from ${RIGHT}. So it asked ${list(helpersFor(experiment, RIGHT!))}, and they heard ${RIGHT}. That is why nobody is suspected. Next, the wire will be mended, and ${SLEEPER} will fall asleep.`,
+      recap: (experiment) =>
+        `${LEFT} got no answer from ${RIGHT}. So it asked ${list(helpersFor(experiment, RIGHT!))}, and they heard ${RIGHT}. That is why nobody is suspected.`,
+      text: `Next, the wire will be mended, and ${SLEEPER} will fall asleep.`,
       button: `Mend it, and put ${SLEEPER} to sleep for 3 s`,
       beats: [
         { acts: () => [{ type: "mend", from: LEFT!, to: RIGHT! }], restMs: 1_000 },
@@ -74,12 +75,14 @@ export const suspicion: Scene = {
       ],
     },
     {
-      text: `The others suspect ${SLEEPER}: their names are yellow on it. They have not given it up yet. What happens when it wakes up?`,
+      recap: `The others suspect ${SLEEPER}: their names are yellow on it. They have not given it up yet.`,
+      text: `What happens when ${SLEEPER} wakes up?`,
       button: "Wake it",
       beats: [{ acts: () => [{ type: "resume", node: SLEEPER }], until: isCalm, restMs: 500 }],
     },
     {
-      text: `${SLEEPER} heard that it was suspected, and answered. So the marks are gone. Last, ${DEAD} is going to lose its power.`,
+      recap: `${SLEEPER} heard that it was suspected, and answered. So the marks are gone.`,
+      text: `Last, ${DEAD} is going to lose its power.`,
       button: `Pull the plug of ${DEAD}`,
       beats: [
         {

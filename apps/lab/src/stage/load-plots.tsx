@@ -128,8 +128,8 @@ function pauseOf(experiment: Experiment, load: Load): { from: number; to: number
   if (load.beganMs === undefined) return undefined;
   const beganMs = experiment.elapsedAt(load.beganMs);
   const secondOf = (type: "pause" | "resume"): number => {
-    const click = experiment.clicks.find(({ atMs, act }) => act.type === type && atMs >= beganMs);
-    return ((click?.atMs ?? experiment.elapsedMs) - beganMs) / 1_000;
+    const done = experiment.timeline.find(({ atMs, act }) => act.type === type && atMs >= beganMs);
+    return ((done?.atMs ?? experiment.elapsedMs) - beganMs) / 1_000;
   };
   const [from, to] = [secondOf("pause"), secondOf("resume")];
   return from < to ? { from, to } : undefined;

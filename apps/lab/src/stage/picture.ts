@@ -1,9 +1,9 @@
 import type { NodeId } from "@coterie/core";
+import type { Visit } from "../page/visit.ts";
 import { isShown, type Scene } from "../scenes/scene.ts";
 import { ms, nameOf, placeName } from "../words.ts";
-import type { Experiment, Order, ShownCall } from "../world/experiment.ts";
+import { type Experiment, endOf, type Order, type ShownCall } from "../world/experiment.ts";
 import { opinionsOf } from "../world/opinions.ts";
-import type { Player } from "../world/player.ts";
 import {
   type ClusterPicture,
   type HeardBy,
@@ -17,13 +17,13 @@ import {
 } from "./cluster-picture.ts";
 
 /** The cluster of a scene as it is now. `fraction` is the part of a millisecond that has passed since `elapsedMs`. */
-export function clusterPicture(player: Player, scene: Scene, fraction: number): ClusterPicture {
-  const { experiment } = player;
+export function clusterPicture(visit: Visit, fraction: number): ClusterPicture {
+  const { experiment, view: scene } = visit;
   const { nodes, homes } = experiment;
   const elapsedMs = experiment.elapsedMs + fraction;
   const marked = markedWrites(experiment);
   // Which machines keep the keys may be what the visitor bets on. So it shows once something has happened.
-  const showsKeepers = scene.steps.length === 0 || player.stepsEver > 0;
+  const showsKeepers = scene.steps.length === 0 || visit.stepsMs.length > 0;
   const keepers = new Set(
     showsKeepers ? scene.keys.flatMap((key) => experiment.primaries(key)) : [],
   );
@@ -136,7 +136,7 @@ function nodePicture(
 
 /** Who hears a machine, and for how long it has been silent. */
 function heardOf(experiment: Experiment, id: NodeId): NonNullable<NodePicture["heard"]> {
-  const ended = experiment.clicks.findLast(({ act }) => "node" in act && act.node === id);
+  const ended = experiment.timeline.findLast(({ act }) => "node" in act && act.node === id);
   const isUp = stateOf(experiment, id) === "up" || ended === undefined;
   const label = isUp ? "heard by" : `for ${ms(experiment.elapsedMs - ended.atMs)}`;
   const opinions = opinionsOf(experiment, id).map((opinion): HeardBy => {
@@ -162,11 +162,10 @@ function cellOf(experiment: Experiment, id: NodeId): string {
   return ringOf(experiment, id)?.owners.find((owner) => owner.id === id)?.cell ?? "";
 }
 
-function orderOf({ node, outcome }: Order): { text: string; isWaiting: boolean } {
-  if (outcome === undefined) return { text: `adds ${node}`, isWaiting: true };
-  const text =
-    outcome === "done" ? "“done”" : outcome.startsWith("refused") ? "refused" : "no majority";
-  return { text, isWaiting: false };
+function orderOf(order: Order): { text: string; isWaiting: boolean } {
+  const end = endOf(order);
+  if (end === "open") return { text: `adds ${order.node}`, isWaiting: true };
+  return { text: end === "done" ? "“done”" : end, isWaiting: false };
 }
 
 function ringOf(experiment: Experiment, id: NodeId) {
@@ -206,7 +205,9 @@ function rumourOf(experiment: Experiment, id: NodeId): string {
 function markedWrites(experiment: Experiment): Set<string> {
   const puts = experiment.calls.filter(({ kind }) => kind !== "get" && kind !== "delete");
   const lastMs = puts.at(-1)?.beganMs ?? 0;
-  const step = experiment.clicks.findLast(({ atMs, act }) => act.type === "step" && atMs <= lastMs);
+  const step = experiment.timeline.findLast(
+    ({ atMs, act }) => act.type === "step" && atMs <= lastMs,
+  );
   const sinceMs = step?.atMs ?? lastMs;
   const last = new Map<string, string>();
   for (const { client, key, value = "", other, beganMs } of puts) {

@@ -3,7 +3,7 @@ import { speechOf } from "./picture.ts";
 
 /** What a client sees of the store: its own calls, and no cluster. */
 export function Screen() {
-  const { experiment } = lab.present!;
+  const { experiment } = lab.visit!;
   const { keys } = lab.scene.value;
   const elapsedMs = experiment.elapsedMs + lab.fraction;
   return (

@@ -7,25 +7,25 @@ import { Screen } from "./screen.tsx";
 /** The cluster of a scene, or only what its clients see. */
 export function Stage() {
   const [box, size] = useSize();
-  const player = lab.present;
+  const { visit } = lab;
   return (
     <div class="stage" ref={box}>
-      {player === undefined || size === undefined ? (
+      {visit === undefined || size === undefined ? (
         <p class="founding">The machines are starting.</p>
-      ) : player.experiment.settings.load !== undefined ? (
-        <LoadPlots experiment={player.experiment} size={size} />
+      ) : visit.experiment.settings.load !== undefined ? (
+        <LoadPlots experiment={visit.experiment} size={size} />
       ) : lab.isCurtained ? (
         <Screen />
       ) : (
         <Drawing
           size={size}
-          picture={clusterPicture(player, lab.view, lab.fraction)}
+          picture={clusterPicture(visit, lab.fraction)}
           selection={lab.selection.value}
           onSelect={(selection, isSelected) => {
             if (selection.type === "message") lab.pause();
             lab.select(selection, isSelected);
           }}
-          onWire={({ from, to }) => lab.useWire(from, to)}
+          {...(!visit.isClosed && { onWire: ({ from, to }) => void lab.useWire(from, to) })}
         />
       )}
     </div>

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { type Click, decodeClicks, encodeClicks } from "./act.ts";
 
 const clicks: readonly Click[] = [
-  { atMs: 0, act: { type: "step", number: 1 } },
+  { atMs: 0, act: { type: "next" } },
   { atMs: 0, act: { type: "cut", from: "n1", to: "n2" } },
   {
     atMs: 120,
@@ -24,6 +24,8 @@ const clicks: readonly Click[] = [
   { atMs: 200, act: { type: "increment", client: "alice", key: "likes", by: -2 } },
   { atMs: 200, act: { type: "fenced", client: "alice", key: "a", value: "1", fence: 7 } },
   { atMs: 9_000, act: { type: "heal" } },
+  { atMs: 9_000, act: { type: "try", trial: 1 } },
+  { atMs: 9_500, act: { type: "judge" } },
 ];
 
 test("an address gives back every click, whatever text a visitor has written", () => {
@@ -35,6 +37,7 @@ test("an address gives back every click, whatever text a visitor has written", (
 test.each([
   "0",
   "0,dance",
+  "0,step,1",
   "0,toString",
   "0,kill",
   "0,kill,n1,n2",

@@ -1,6 +1,6 @@
 import type { NodeId } from "@coterie/core";
 
-/** What a visitor can do to the cluster. Places are nodes and clients. */
+/** What a visitor or a scene can do to the cluster. Places are nodes and clients. */
 export type Act =
   /** `isBlind`: the write replaces nothing, whatever its client has seen. */
   | {
@@ -78,9 +78,7 @@ export type Act =
   /** A person orders the machine that they ask to give a node its share, and hears what became of it. */
   | { type: "order"; client: string; node: NodeId }
   /** The load of the settings begins. Naive programs try each write so often. With 0, the programs use the SDK. */
-  | { type: "load"; naiveAttempts: number }
-  /** A step of a scene begins. Number 0 is a call that the visitor makes. */
-  | { type: "step"; number: number };
+  | { type: "load"; naiveAttempts: number };
 
 const NOTICED: ReadonlySet<Act["type"]> = new Set([
   "cut",
@@ -99,17 +97,26 @@ export function takesTime({ type }: Act): boolean {
   return NOTICED.has(type);
 }
 
-/** An act and when it was done, in virtual milliseconds since the cluster came to rest. */
+/** What a visitor does. The acts of a step, a trial or the judge follow from the one that begins them. */
+export type VisitorAct =
+  | Act
+  /** Begins the next step of the scene. */
+  | { type: "next" }
+  /** Begins the trial of the scene that has this index. */
+  | { type: "try"; trial: number }
+  | { type: "judge" };
+
+/** What a visitor did and when, in virtual milliseconds since the cluster came to rest. */
 export interface Click {
   readonly atMs: number;
-  readonly act: Act;
+  readonly act: VisitorAct;
 }
 
 type Field = "place" | "node" | "text" | "number" | "offset" | "flag";
-type Fields<A extends Act> = { readonly [K in Exclude<keyof A, "type">]: Field };
+type Fields<A extends VisitorAct> = { readonly [K in Exclude<keyof A, "type">]: Field };
 
 /** The fields of each act, in the order in which an address has them. */
-const FIELDS: { readonly [T in Act["type"]]: Fields<Extract<Act, { type: T }>> } = {
+const FIELDS: { readonly [T in VisitorAct["type"]]: Fields<Extract<VisitorAct, { type: T }>> } = {
   put: {
     client: "place",
     key: "text",
@@ -149,7 +156,9 @@ const FIELDS: { readonly [T in Act["type"]]: Fields<Extract<Act, { type: T }>> }
   follow: { client: "place" },
   order: { client: "place", node: "node" },
   load: { naiveAttempts: "number" },
-  step: { number: "number" },
+  next: {},
+  try: { trial: "number" },
+  judge: {},
 };
 
 const TEXT_MAX = 80;
@@ -188,7 +197,7 @@ export function decodeClicks(text: string): Click[] | undefined {
 function decodeClick(text: string): Click | undefined {
   const [at = "", type = "", ...texts] = text.split(",");
   if (!/^\d+$/.test(at) || Number(at) > AT_MS_MAX || !Object.hasOwn(FIELDS, type)) return undefined;
-  const fields = Object.entries(FIELDS[type as Act["type"]]) as [string, Field][];
+  const fields = Object.entries(FIELDS[type as VisitorAct["type"]]) as [string, Field][];
   if (fields.length !== texts.length) return undefined;
   const act: Record<string, string | number | boolean> = { type };
   for (const [index, [name, field]] of fields.entries()) {
@@ -196,7 +205,7 @@ function decodeClick(text: string): Click | undefined {
     if (value === undefined) return undefined;
     act[name] = value;
   }
-  return { atMs: Number(at), act: act as Act };
+  return { atMs: Number(at), act: act as VisitorAct };
 }
 
 function decodeField(field: Field, encoded: string): string | number | boolean | undefined {

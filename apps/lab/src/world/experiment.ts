@@ -10,7 +10,7 @@ import {
   type ToldValues,
 } from "@coterie/simulator/scenario";
 import { plainText } from "../words.ts";
-import type { Act, Click } from "./act.ts";
+import type { Act } from "./act.ts";
 import { Follower } from "./follower.ts";
 import { Load, type LoadSettings } from "./load.ts";
 import { Observations } from "./observations.ts";
@@ -70,6 +70,8 @@ export interface ShownCall {
   /** Undefined while there is no answer. */
   endMs?: number;
   told?: Told | ToldValues;
+  /** The id of a put or a delete, once it is answered. */
+  operation?: string | undefined;
 }
 
 /** What a person has ordered about the ring. */
@@ -82,6 +84,20 @@ export interface Order {
   endMs?: number;
 }
 
+/** What became of an order, in a word or two. */
+export function endOf({ outcome }: Order): "open" | "done" | "refused" | "not confirmed" {
+  if (outcome === undefined) return "open";
+  if (outcome === "done") return outcome;
+  return outcome.startsWith("refused") ? "refused" : "not confirmed";
+}
+
+/** An act and when it was done, on the clock of `elapsedMs`. */
+export interface TimedAct {
+  readonly atMs: number;
+  /** The beginning of a step counts too. Number 0 is something that the visitor tries. */
+  readonly act: Act | { type: "step"; number: number };
+}
+
 export const TIMEOUT_MS = 1_000;
 /** Milliseconds that a message takes: long enough to be seen, and different from wire to wire. */
 const NODES_MS = 18;
@@ -91,8 +107,8 @@ const REGIONS_ROUND_TRIP_MS = 140;
 const NAIVE_ATTEMPTS_MAX = 10;
 
 /**
- * A real cluster on virtual time, and what a visitor did to it. The settings and the clicks are all that there is to
- * know: who plays them again sees the same. Time passes only in `advance`, in whole milliseconds.
+ * A real cluster on virtual time, and what was done to it. The same acts at the same times give the same run.
+ * Time passes only in `advance`, in whole milliseconds.
  */
 export class Experiment {
   readonly settings: Settings;
@@ -108,8 +124,9 @@ export class Experiment {
   readonly homes = new Map<string, NodeId>();
   /** Nodes whose disk was lost, until they start again. */
   readonly burnt = new Set<NodeId>();
-  readonly #clicks: Click[] = [];
-  readonly #caught = new Set<number>();
+  readonly timeline: TimedAct[] = [];
+  /** The numbers of the messages that are held back. */
+  readonly caught = new Set<number>();
   readonly #lastPuts = new Map<string, { client: ScenarioClient; call: ShownCall }>();
   #elapsedMs = 0;
 
@@ -179,23 +196,21 @@ export class Experiment {
     return this.#elapsedMs;
   }
 
-  get clicks(): readonly Click[] {
-    return this.#clicks;
-  }
-
   get nodes(): readonly NodeId[] {
     return this.scenario.cluster.nodes.map(({ id }) => id);
   }
 
   /** Does something now, and remembers it. */
-  do(act: Act): void {
-    this.#clicks.push({ atMs: this.#elapsedMs, act });
+  do(act: TimedAct["act"]): void {
+    this.timeline.push({ atMs: this.#elapsedMs, act });
     if (act.type === "step") this.observed.beginStep(act.number);
-    this.#perform(act);
+    else this.#perform(act);
   }
 
   /** Whole milliseconds until something happens in the cluster. At least 1. */
   get quietMs(): number {
+    // An act sets some of its timers only in a later turn of the event loop.
+    if (this.timeline.at(-1)?.atMs === this.#elapsedMs) return 1;
     const { time } = this.scenario.world;
     return Math.max(1, Math.ceil(time.nextMs - time.monotonicMs()));
   }
@@ -207,28 +222,24 @@ export class Experiment {
     this.observed.forgetDelivered();
   }
 
-  /** Plays clicks of another experiment of these settings, and then goes on until `toMs`. */
-  async replay(clicks: readonly Click[], toMs: number): Promise<void> {
-    for (const { atMs, act } of clicks) {
-      if (atMs > toMs) break;
-      if (atMs > this.#elapsedMs) await this.advance(atMs - this.#elapsedMs);
-      this.do(act);
-    }
-    if (toMs > this.#elapsedMs) await this.advance(toMs - this.#elapsedMs);
-  }
-
   /** When a frame was sent or arrives, on the clock of `elapsedMs`. */
   elapsedAt(worldMs: number): number {
     return this.observed.elapsedAt(worldMs);
   }
 
   isCaught({ number }: Message): boolean {
-    return this.#caught.has(number);
+    return this.caught.has(number);
   }
 
   /** What a node's disk has of a key. */
   held(node: NodeId, key: string): StoredKey[] {
     return this.scenario.stored(node).filter((row) => row.key === key);
+  }
+
+  /** Whether a node's disk has a value of a key, as its own copy or as a hint. */
+  hasValue(node: NodeId, key: string, value: string): boolean {
+    const versions = this.held(node, key).flatMap((row) => row.versions);
+    return versions.some((version) => this.valueOf(version) === value);
   }
 
   /** Undefined for a key that has siblings. */
@@ -304,11 +315,11 @@ export class Experiment {
         break;
       case "catch":
         this.observed.message(act.message)?.carrier.hold();
-        this.#caught.add(act.message);
+        this.caught.add(act.message);
         break;
       case "let":
         this.observed.message(act.message)?.carrier.release();
-        this.#caught.delete(act.message);
+        this.caught.delete(act.message);
         break;
       case "follow":
         this.#follow(act.client);
@@ -316,7 +327,7 @@ export class Experiment {
       case "join":
       case "replace":
         void this.#join(
-          this.nodes.find((id) => id !== act.node && scenario.machine(id).isRunning)!,
+          this.nodes.find((id) => id !== act.node && scenario.machine(id).isRunning) ?? act.node,
           act.node,
           "old" in act ? act.old : undefined,
         );
@@ -326,8 +337,6 @@ export class Experiment {
         break;
       case "load":
         this.#load(act.naiveAttempts);
-        break;
-      case "step":
         break;
       default:
         this.#onMachine(act.type, scenario.machine(act.node));
@@ -417,6 +426,7 @@ export class Experiment {
       this.#lastPuts.set(act.client, { client, call });
     }
     call.told = await (act.type === "retry" ? last!.client.retry(node) : this.#ask(client, act));
+    call.operation = (act.type === "retry" ? last!.client : client).lastOperation;
     call.endMs = this.elapsedAt(this.scenario.world.time.monotonicMs());
   }
 

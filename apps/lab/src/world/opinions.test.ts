@@ -36,8 +36,8 @@ test("others are asked only about the machine that does not answer", async () =>
     player.begin(beats);
     await player.finish();
   }
-  const { observed, clicks } = player.experiment;
-  const offMs = clicks.find(({ act }) => act.type === "unplug")!.atMs;
+  const { observed, timeline } = player.experiment;
+  const offMs = timeline.find(({ act }) => act.type === "unplug")!.atMs;
   const about = observed.detours.all
     .filter(({ atMs }) => atMs > offMs)
     .map((detour) => detour.about);

@@ -1,7 +1,6 @@
 import type { NodeId } from "@coterie/core";
 import { list, ms } from "../words.ts";
-import type { Act } from "./act.ts";
-import type { Experiment } from "./experiment.ts";
+import type { Experiment, TimedAct } from "./experiment.ts";
 import type { MemberNews } from "./observations.ts";
 
 /** What a machine thinks of another one. "none": it does not run, and thinks nothing. */
@@ -35,8 +34,8 @@ const FOUND = { suspected: "suspected", dead: "gave up", alive: "heard" } as con
 
 /** What the machines have found out about one another since something was last done, and who found it first. */
 export function newsInWords(experiment: Experiment): string[] {
-  const { observed, clicks, nodes } = experiment;
-  const begun = clicks.findLast(({ act }) => act.type !== "step")?.atMs ?? 0;
+  const { observed, timeline, nodes } = experiment;
+  const begun = timeline.findLast(({ act }) => act.type !== "step")?.atMs ?? 0;
   const groups = new Map<string, MemberNews[]>();
   for (const each of observed.news) {
     if (each.atMs < begun) continue;
@@ -46,9 +45,7 @@ export function newsInWords(experiment: Experiment): string[] {
   const found = [...groups.values()].map((group) => {
     const { by, about, state, atMs } = group[0]!;
     const others = [...new Set(group.map((each) => each.by))].slice(1).sort();
-    const cause = clicks.findLast(
-      (click) => click.atMs <= atMs && causeOf(click.act, about) !== "",
-    );
+    const cause = timeline.findLast((done) => done.atMs <= atMs && causeOf(done.act, about) !== "");
     const when =
       cause === undefined ? "" : ` ${ms(atMs - cause.atMs)} after ${causeOf(cause.act, about)}`;
     const who = others.length === nodes.length - 2 ? "all others" : list(others);
@@ -72,7 +69,7 @@ function detoursInWords({ observed }: Experiment, sinceMs: number): string[] {
 }
 
 /** What an act has done to a machine, if others can notice it. */
-function causeOf(act: Act, node: NodeId): string {
+function causeOf(act: TimedAct["act"], node: NodeId): string {
   if ("from" in act) {
     if (act.from !== node && act.to !== node) return "";
     return act.type === "cut" ? "the cut" : act.type === "mend" ? "the wire was mended" : "";

@@ -25,7 +25,7 @@ async function played(frameMs: number): Promise<Player> {
     { acts: () => [{ type: "unplug", node: "n2" }], restMs: 700 },
     put("two"),
   ]);
-  while (player.isPlaying) await player.advance(frameMs);
+  while (player.running) await player.advance(frameMs);
   return player;
 }
 
@@ -40,33 +40,8 @@ test("the part of a step that is over grows steadily, also while it waits for so
   const player = new Player(await Experiment.begin(SETTINGS));
   player.begin([put("one"), { acts: () => [], until: () => false, restMs: 100 }]);
   const parts = [player.part];
-  for (; player.isPlaying; await player.advance(500)) parts.push(player.part);
+  for (; player.running; await player.advance(500)) parts.push(player.part);
   expect(parts.length).toBeGreaterThan(25);
   expect(parts).toEqual([...parts].sort((a, b) => a - b));
   expect(parts.at(-1)).toBeGreaterThan(0.95);
-});
-
-test("whoever goes back and plays again sees the same, and so does whoever opens the address", async () => {
-  const player = await played(20);
-  const [end, endMs, clicks] = [story(player), player.endMs, player.clicks];
-
-  await player.goTo(50);
-  expect(player.experiment.elapsedMs).toBe(50);
-  expect(player.isReplaying).toBe(true);
-  await player.finish();
-  expect([story(player), player.endMs]).toEqual([end, endMs]);
-
-  const guest = new Player(await Experiment.begin(SETTINGS));
-  guest.load(clicks, endMs);
-  await guest.finish();
-  expect(story(guest)).toBe(end);
-});
-
-test("a new act in the past replaces what came after it", async () => {
-  const player = await played(20);
-  await player.goTo(50);
-  player.do({ type: "cut", from: "alice", to: "n1" });
-  expect(player.isPlaying).toBe(false);
-  expect(player.endMs).toBe(50);
-  expect(player.clicks.at(-1)?.act.type).toBe("cut");
 });

@@ -1,6 +1,8 @@
 import type { Scenario } from "@coterie/simulator/scenario";
 import { list, nameOf } from "../words.ts";
+import type { Act } from "./act.ts";
 import type { Experiment, ShownCall } from "./experiment.ts";
+import type { Beat } from "./player.ts";
 
 /** What the checkers found at the end of free play, in the words of the page. */
 export interface Verdict {
@@ -15,33 +17,57 @@ const DISKS_COVERED = 1;
 const BUG =
   "The store should have kept its promise, so you have found a bug. The address of this page shows it to anybody.";
 
+/** What the judge does before the checkers compare what the machines hold with what the clients were told. */
+export const REPAIR: Beat = {
+  acts: ({ nodes, caught }) => [
+    { type: "heal" },
+    ...[...caught].map((message): Act => ({ type: "let", message })),
+    ...nodes.flatMap((node): Act[] => [
+      { type: "resume", node },
+      { type: "start", node },
+    ]),
+  ],
+  restMs: 5_000,
+};
+
 export function verdictOf(experiment: Experiment, violations: readonly Violation[]): Verdict {
   // What is not about a key is no promise to clients, such as a machine that still looks for what it has lost.
   const broken = violations.filter(({ key }) => key !== undefined);
+  const losses = broken.flatMap((violation) => lossInWords(experiment, violation) ?? []);
+  // A lost write upsets the other checkers too: for example, the value that it replaced is back.
+  const found =
+    losses.length > 0
+      ? losses
+      : broken.map(({ detail }) => `The checkers say: ${experiment.inWords(detail)}.`);
   return {
     isBroken: broken.length > 0,
     sentences: [
-      ...broken.map((violation) => sentenceOf(experiment, violation)),
+      ...found,
+      ...(broken.length > 0 ? [blameInWords(experiment)] : []),
       ...experiment.calls.filter((call) => isLostInDoubt(experiment, call)).map(withoutPromise),
     ],
   };
 }
 
-function sentenceOf(experiment: Experiment, { checker, detail }: Violation): string {
-  // biome-ignore lint/plugin: this finds an id, whatever the sentence says
-  const operation = /[0-9a-f]{32}/.exec(detail)?.[0] ?? "";
-  const value = experiment.scenario.valueOf(operation);
-  const call = experiment.calls.find((each) => each.kind === "put" && each.value === value);
-  if (checker !== "lost writes" || call === undefined) {
-    return `The checkers say: ${experiment.inWords(detail)}. ${BUG}`;
-  }
-  const burnt = experiment.clicks.flatMap(({ atMs, act }) =>
-    act.type === "burn" && atMs >= call.beganMs ? [act.node] : [],
+function lossInWords({ calls }: Experiment, { checker, detail }: Violation): string | undefined {
+  const call = calls.find(
+    // biome-ignore lint/plugin: this finds an id, whatever the sentence says
+    ({ operation, told }) => told?.outcome === "ok" && operation && detail.includes(operation),
+  );
+  if (checker !== "lost writes" || call === undefined) return undefined;
+  const { value, client, beganMs } = call;
+  return `The write of “${value}” at ${(beganMs / 1_000).toFixed(2)} s is gone, though ${nameOf(client)} was told “ok”.`;
+}
+
+/** Whether the visitor has gone beyond the promise, whichever checker has found something. */
+function blameInWords({ timeline, calls }: Experiment): string {
+  const firstMs = calls.find(({ kind }) => kind !== "get")?.beganMs ?? 0;
+  const burnt = timeline.flatMap(({ atMs, act }) =>
+    act.type === "burn" && atMs >= firstMs ? [act.node] : [],
   );
   const disks = [...new Set(burnt)].sort();
-  const gone = `“${value}” is gone, though ${nameOf(call.client)} was told “ok”.`;
-  if (disks.length <= DISKS_COVERED) return `${gone} ${BUG}`;
-  return `${gone} After that, you burned the disks of ${list(disks)}. The promise covers the loss of one.`;
+  if (disks.length <= DISKS_COVERED) return BUG;
+  return `You burned the disks of ${list(disks)}. The promise covers the loss of one.`;
 }
 
 /** Whether a write was never acknowledged, is on no disk, and was not replaced by a later one. */
@@ -50,10 +76,7 @@ function isLostInDoubt(experiment: Experiment, call: ShownCall): boolean {
   if (kind !== "put" || told === undefined || told.outcome === "ok") return false;
   const later = experiment.calls.slice(experiment.calls.indexOf(call) + 1);
   if (later.some((each) => each.key === key && each.kind !== "get")) return false;
-  const held = experiment.nodes.flatMap((id) => experiment.held(id, key));
-  return !held.some(({ versions }) =>
-    versions.some(({ operation }) => experiment.scenario.valueOf(operation) === value),
-  );
+  return !experiment.nodes.some((id) => experiment.hasValue(id, key, value!));
 }
 
 function withoutPromise({ client, value, told }: ShownCall): string {

@@ -77,6 +77,11 @@ export class ScenarioClient {
     return client;
   }
 
+  /** The id of the last put or delete of this object. */
+  get lastOperation(): string | undefined {
+    return this.#last?.operationId;
+  }
+
   /** Writes in a single attempt. The write is based on what this client has seen of the key, unless it is `blind`. */
   async put(
     key: string,

@@ -62,7 +62,7 @@ export const SLOW: Readonly<Record<string, readonly string[]>> = {
   "apps/storage-node": ["src/open-data"],
   "apps/cli": ["src/develop/lab-command", "src/develop/simulate/simulate-command", "src/launcher"],
   // Every scene played to its end, and pages in a browser.
-  "apps/lab": ["src/scenes/answers", "test/other-pages", "test/page"],
+  "apps/lab": ["src/scenes/answers", "test/other-pages", "test/page", "test/reloads"],
   // Each runs compilers over many files.
   tools: ["checks/planted", "packing/pack", "reference/reference-pages", "site/site"],
 };

@@ -1,9 +1,10 @@
 import { expect, test } from "vitest";
 import { enter, play, reload } from "../../test/visitor.ts";
-import { put } from "../scenes/acts.ts";
+import { get, put, valuesAt } from "../scenes/acts.ts";
 import type { Act } from "./act.ts";
 
 const JUDGE = { type: "judge" } as const;
+const RETRY: Act = { type: "retry", client: "alice" };
 const secret = put("alice", "note", "secret", { w: 2 });
 const burn = (node: string): Act => ({ type: "burn", node });
 
@@ -48,6 +49,26 @@ test("an old value that is back after several disks were burnt is no bug", async
     `The write of “secret” at ${seconds} s is gone, though Alice was told “ok”.`,
     expect.stringMatching(/^You burned the disks of .*\. The promise covers the loss of one\.$/),
   ]);
+});
+
+test("a write that is sent again waits for as many copies as at first, and is no bug", async () => {
+  const visit = await enter("break-it");
+  await play(visit, put("alice", "note", "secret", { w: 3 }), RETRY, JUDGE);
+  expect(visit.verdict).toEqual({ isBroken: false, sentences: [] });
+});
+
+test("a write that is sent again does not replace what its client has read since", async () => {
+  const visit = await enter("break-it");
+  await play(visit, { type: "kill", node: "n1" }, secret, put("bob", "note", "his"));
+  await play(
+    visit,
+    { type: "move", client: "alice", node: "n2" },
+    get("alice", "note"),
+    RETRY,
+    JUDGE,
+  );
+  expect(visit.verdict).toEqual({ isBroken: false, sentences: [] });
+  expect(valuesAt(visit.experiment, "n2", "note").sort()).toEqual(["his", "secret"]);
 });
 
 test("whoever goes back and asks the judge has discarded what came later, also in the address", async () => {

@@ -94,6 +94,8 @@ export class SimulatedClient {
   readonly #options: SimulatedClientOptions;
   readonly #links: ClientLinks;
   readonly #seen = new SeenKeys();
+  /** What this client had seen when it began a write. A repeat must not cover what it has read since. */
+  readonly #basedOn = new WeakMap<WriteRecord, Seen>();
   #lives = 1;
   readonly #random: SeededRandom;
 
@@ -251,7 +253,8 @@ export class SimulatedClient {
     }: WriteOptions,
   ): Promise<WriteRecord> {
     const { world, history, bucket, timeoutMs, nodesMs } = this.#options;
-    const seen = blind ? NOTHING_SEEN : this.#seen.of(contextOf);
+    const seen =
+      (retryOf && this.#basedOn.get(retryOf)) ?? (blind ? NOTHING_SEEN : this.#seen.of(contextOf));
     const operationId = retryOf?.operationId ?? toHex(randomBytes(this.#random, 16));
     const record: WriteRecord = retryOf ?? {
       kind,
@@ -269,6 +272,7 @@ export class SimulatedClient {
     };
     if (retryOf === undefined) {
       history.addWrite(record);
+      this.#basedOn.set(record, seen);
       begun?.(record);
     }
     const common = {

@@ -49,7 +49,7 @@ export class ScenarioClient {
   readonly #values: Map<string, string>;
   readonly #via: string | undefined;
   #isInBackground = false;
-  #last: WriteRecord | undefined;
+  #last: { readonly record: WriteRecord; readonly options: Writing } | undefined;
 
   constructor(
     world: World,
@@ -79,7 +79,7 @@ export class ScenarioClient {
 
   /** The id of the last put or delete of this object. */
   get lastOperation(): string | undefined {
-    return this.#last?.operationId;
+    return this.#last?.record.operationId;
   }
 
   /** Writes in a single attempt. The write is based on what this client has seen of the key, unless it is `blind`. */
@@ -90,7 +90,7 @@ export class ScenarioClient {
   ): Promise<Told> {
     const begun = (record: WriteRecord): void => {
       this.#values.set(record.operationId, value);
-      this.#last = record;
+      this.#last = { record, options: others };
     };
     const written = this.simulated.put(key, { strict, ...others, ...this.#where, begun });
     return toldOf(await this.#wait(written));
@@ -98,7 +98,7 @@ export class ScenarioClient {
 
   async delete(key: string, { strict = false, ...others }: Writing = {}): Promise<Told> {
     const begun = (record: WriteRecord): void => {
-      this.#last = record;
+      this.#last = { record, options: others };
     };
     const deleted = this.simulated.delete(key, { strict, ...others, ...this.#where, begun });
     return toldOf(await this.#wait(deleted));
@@ -125,11 +125,11 @@ export class ScenarioClient {
     );
   }
 
-  /** Sends the last write of this object again, with the same operation id, to `node`. */
+  /** Sends the last write of this object again, with the same operation id and options, to `node`. */
   async retry(node: NodeId): Promise<Told> {
-    const record = this.#last!;
+    const { record, options: first } = this.#last!;
     const { key, strict, kind } = record;
-    const options = { strict, retryOf: record, once: true, via: this.#addressOf(node) };
+    const options = { ...first, strict, retryOf: record, once: true, via: this.#addressOf(node) };
     const again =
       kind === "put" ? this.simulated.put(key, options) : this.simulated.delete(key, options);
     return toldOf(await this.#wait(again));

@@ -68,7 +68,7 @@ export const promise: Scene = {
             return [
               { type: "delay", from: home, to: near, ms: WIRE_MS },
               // The third copy needs longer than the second one and its answer.
-              { type: "delay", from: home, to: far, ms: 3 * WIRE_MS },
+              { type: "delay", from: home, to: far, ms: 5 * WIRE_MS },
               { type: "move", client: "alice", node: home },
               get("alice", "desk", { r: 1 }),
             ];

@@ -148,7 +148,7 @@ class Lab {
       if (!this.isRunning.value || this.#runs !== run) return;
       const seconds = Math.min(FRAME_SECONDS_MAX, (frameMs - (beforeMs ?? frameMs)) / 1_000);
       beforeMs = frameMs;
-      void this.#change((visit) => this.#play(visit, seconds)).then(() =>
+      void this.#change((visit) => this.#play(visit, seconds), true).then(() =>
         requestAnimationFrame(onFrame),
       );
     };
@@ -232,16 +232,15 @@ class Lab {
   }
 
   /** Works on the present visit when its turn has come. Then the page and its address show the result. */
-  #change(work: (visit: Visit) => Promise<void> | void): Promise<void> {
+  #change(work: (visit: Visit) => Promise<void> | void, isFrame = false): Promise<void> {
     const visit = this.#visit;
     this.#busy = this.#busy.then(async () => {
       if (visit === undefined || visit !== this.#visit) return;
-      const { clicks } = visit.recording;
       await work(visit);
       if (visit !== this.#visit) return;
       this.#frame.value++;
       // Browsers refuse a new address in each frame. A step that has begun goes on after a reload all the same.
-      if (this.isRunning.value && clicks === visit.recording.clicks) return;
+      if (isFrame && this.isRunning.value) return;
       const address = encodeAddress({ ...visit.recording, bet: this.bet.value });
       if (address !== location.hash) history.replaceState(null, "", address);
     });

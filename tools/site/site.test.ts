@@ -9,6 +9,7 @@ import sirv from "sirv";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { launchBrowser } from "../../test/support/visit.ts";
 import { root } from "../workspace.ts";
+import { USUAL_NAMES } from "./search.ts";
 
 const site = mkdtempSync(join(tmpdir(), "coterie-site-"));
 /** The built files, by their paths on a server that has the site in a folder. */
@@ -105,7 +106,13 @@ test("a reader finds pages by menu and search", { timeout: 180_000 }, async ({
 
   await page.getByRole("button", { name: "Search" }).click();
   await expectFound("getting started", /#getting-started$/);
+  for (const [place, names] of Object.entries(USUAL_NAMES))
+    await expectFound(names.split(", ")[0]!, new RegExp(`^${place}\\.html#`));
   await expectFound("bucket.transact", /^api\/.*#transact$/);
+  await expectFound("bucket.get", /^api\/.*Bucket\.html#get$/);
+  await expectFound("store.bucket()", /^api\/.*\/Store\.html#bucket$/);
+  await expectFound("CoterieError.inDoubt", /^api\/.*\/CoterieError\.html#indoubt$/);
+  await expectFound("transaction", /^docs\/transactions\.html#/);
   await expectFound("slow node", /^docs\/[\w-]+\.html#.*slow/);
   await expectFound("--keep-for", /^docs\/reference\/commands\.html#coterie-backup$/);
   await expectFound("CoterieError", /^api\//);

@@ -3,6 +3,7 @@ import { dirname, join, relative, resolve } from "node:path";
 import type { MarkdownRenderer, UserConfig } from "vitepress";
 import { root } from "../../workspace.ts";
 import { placeOf, sidebar } from "../navigation.ts";
+import { search } from "../search.ts";
 
 /** Lets links lead to the places of the site. A link to a source file becomes plain text. */
 function relink(markdown: MarkdownRenderer): void {
@@ -28,13 +29,6 @@ function relink(markdown: MarkdownRenderer): void {
   });
 }
 
-/** The search prefers the guides, then the pages to look something up. It runs in the browser, without this module. */
-function weightOf(url: string): number {
-  if (/\/(api|docs\/reference)\/|\/(glossary|command-line|settings|protocol)\./.test(url))
-    return 0.7;
-  return /\/(docs\/[^/]+|#.*)$/.test(url) ? 1 : 0.4;
-}
-
 const config: UserConfig = {
   title: "Coterie",
   srcDir: root,
@@ -58,28 +52,7 @@ const config: UserConfig = {
   themeConfig: {
     sidebar: sidebar(),
     outline: [2, 3],
-    search: {
-      provider: "local",
-      options: {
-        miniSearch: {
-          options: {
-            // A flag is one word.
-            tokenize: (text) => text.match(/--[\w-]+|[\p{L}\p{N}]+/gu) ?? [],
-            // `LinearizableBucket` is also found as a bucket.
-            processTerm: (term) =>
-              [...new Set([term, ...term.split(/(?<=[a-z])(?=[A-Z])/)])].map((word) =>
-                word.toLowerCase(),
-              ),
-          },
-          searchOptions: {
-            combineWith: "AND",
-            fuzzy: false,
-            weights: { prefix: 0.15, fuzzy: 0 },
-            boostDocument: weightOf,
-          },
-        },
-      },
-    },
+    search: { provider: "local", options: search },
   },
 };
 

@@ -1,7 +1,8 @@
 // A run and all that is said about it follow from its address. PROPERTY_SEED draws other moments and other acts.
 import { below, pick, type Random, SeededRandom } from "@coterie/core";
 import { expect, test } from "vitest";
-import type { Visit } from "../src/page/visit.ts";
+import { decodeAddress } from "../src/page/address.ts";
+import { Visit } from "../src/page/visit.ts";
 import { whoAnswered } from "../src/page/who-answered.ts";
 import { get, put } from "../src/scenes/acts.ts";
 import { scenes } from "../src/scenes/index.ts";
@@ -10,7 +11,7 @@ import { captionsOfStep } from "../src/stage/captions.ts";
 import { clusterPicture } from "../src/stage/picture.ts";
 import type { VisitorAct } from "../src/world/act.ts";
 import { newsInWords } from "../src/world/opinions.ts";
-import { addressOf, enter, exerciseOf, NEXT, reload } from "./visitor.ts";
+import { addressOf, enter, exerciseOf, NEXT, playSteps, reload } from "./visitor.ts";
 
 const SEED = Number(process.env["PROPERTY_SEED"] ?? 1);
 /** Each one plays the run again from its beginning. */
@@ -186,3 +187,19 @@ test.each(scenes.filter(({ settings }) => settings.load === undefined))(
     again.close();
   },
 );
+
+test.each([
+  [
+    "the colleague cannot read the note",
+    "#coins/0/0/0,next;79,put,colleague,Ann%20has,new,0,0,0;99,pause,n2",
+  ],
+  ["Ann cannot read the cart that she is to tidy up", "#carts/0/0/0,kill,n1"],
+  ["somebody has written a word in place of the likes", "#likes/0/0/0,put,ann,tally,new,0,0,0"],
+])("a scene says nothing senseless if %s", async (_, address) => {
+  const visit = await Visit.open(decodeAddress(address)!);
+  await visit.finish();
+  await playSteps(visit);
+  expect(visit.ending).toBeDefined();
+  lookAt(visit);
+  visit.close();
+});

@@ -61,7 +61,12 @@ export const carts: Scene = {
       button: "Ann tidies up",
       beats: [
         { acts: () => [get("ann", KEY)] },
-        { acts: (experiment) => [put("ann", KEY, cartOf(experiment, "ann", ""), { w: 3 })] },
+        {
+          acts(experiment) {
+            const cart = cartOf(experiment, "ann", "");
+            return cart === "" ? [] : [put("ann", KEY, cart, { w: 3 })];
+          },
+        },
       ],
     },
   ],

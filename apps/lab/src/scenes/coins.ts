@@ -93,9 +93,9 @@ export const transfer: Scene = {
         {
           acts: (experiment) => {
             const told = lastCall(experiment, { client: "colleague", key: NOTE })?.told;
-            const note = told !== undefined && "values" in told ? (told.values[0] ?? "") : "";
-            const [ann = "", ben = ""] = note.split(", ");
-            return [put("colleague", ANN, ann), put("colleague", BEN, ben)];
+            const note = told !== undefined && "values" in told ? told.values[0] : undefined;
+            const [ann, ben] = note?.split(", ") ?? [];
+            return ann && ben ? [put("colleague", ANN, ann), put("colleague", BEN, ben)] : [];
           },
         },
         { acts: () => [{ type: "delete", client: "colleague", key: NOTE }], restMs: 200 },

@@ -30,11 +30,11 @@ function inWords(likes: Counter): string {
     .join(", ");
 }
 
+/** Other words, which a visitor may have written, count nothing. */
 function counterOf(text: string): Counter {
-  const entries = text.split(", ").map((part) => {
-    const [fan = "", likes] = part.split(" ");
-    return [fan.toLowerCase(), [Number(likes), 0]] as const;
-  });
+  const entries = [...text.matchAll(/(\w+) (\d+)/g)].map(
+    ([, fan, likes]) => [fan!.toLowerCase(), [Number(likes), 0]] as const,
+  );
   return Object.fromEntries(entries);
 }
 

@@ -23,8 +23,6 @@ export interface Said {
   readonly isTooLate: boolean;
   /** Whether the message is on its way now. */
   readonly isNow: boolean;
-  /** Whether the sender of the message has a copy of its own. */
-  readonly hasCopy?: boolean;
 }
 
 /** A sentence with a gap for the other end. So messages that say the same to several nodes make one sentence. */
@@ -86,9 +84,6 @@ function saidIn(experiment: Experiment, message: Message): Said {
     values: valuesOf(experiment, message),
     isTooLate: isTooLate(experiment, message),
     isNow: carrier.state === "underWay",
-    hasCopy:
-      experiment.nodes.includes(from) &&
-      experiment.held(from, message.key ?? "").some((row) => row.hintFor.length === 0),
   };
 }
 
@@ -112,7 +107,7 @@ function isTooLate(experiment: Experiment, { to, key, work, carrier }: Message):
 }
 
 function sayingOf(message: Said): Saying {
-  const { from, to, work, kind, phase, isReply, isRefusal, hintFor, hasCopy = false } = message;
+  const { from, to, work, kind, phase, isReply, isRefusal, hintFor } = message;
   const { step, key = "" } = message;
   const values = [...new Set(message.values)];
   const what = values.length === 0 ? "a copy" : `“${values.join("” and “")}”`;
@@ -145,7 +140,7 @@ function sayingOf(message: Said): Saying {
     case "write":
       return call(`${from} sends a copy${values.length === 0 ? "" : ` of ${what}`} to`);
     case "read":
-      return call(`${from} asks for the copy of`, hasCopy ? ", to compare it with its own" : "");
+      return call(`${from} asks for the copy of`);
     case "hint":
       return call(`${from} asks`, ` to keep ${what} for ${list(hintFor)}`);
     case "handoff":

@@ -137,7 +137,8 @@ it("after a crash, a node with indexes counts its rows, so that a new bucket nee
 it("a lost entry is not taken for an absent one, and its index is built again", async () => {
   await begin(["age"]);
   for (const age of [1, 2, 3]) await put(`p${age}`, `{"age":${age}}`);
-  scenario.machine("n1").disk.loseIndexEntry(1);
+  // The first three entries are those of the order of the keys.
+  scenario.machine("n1").disk.loseIndexEntry(4);
   for (const _ of [1, 2]) expect(["fails", ["p1", "p2", "p3"]]).toContainEqual(await find());
   await scenario.run(3_000);
   expect(await find()).toEqual(["p1", "p2", "p3"]);

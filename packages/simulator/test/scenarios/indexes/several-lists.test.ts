@@ -91,6 +91,8 @@ it("an index from before the upgrade gets the entries by itself, once the upgrad
     await scenario.start(id);
     await scenario.run(2_000);
   }
+  // The scrub after a start would find the lacking entries too.
+  await scenario.run(120_000);
   expect(await orders.find("n2", MILK)).toBe("");
   await orders.until(orders.at("n1").operators.upgrades.finalize());
   await scenario.run(3_000);

@@ -166,6 +166,16 @@ describe.each(["siblings", "lww", "linearizable"] as const)("in a %s bucket", (m
   });
 });
 
+it("a lost entry of the order hides no key, also from a listing that asks one replica", async () => {
+  await begin("lww");
+  const keys = await listed.fill(3);
+  for (const { disk } of listed.scenario.cluster.nodes) disk.loseIndexEntry(1);
+  const counted = await listed.done(orError(listed.raw.count({ r: 1 })));
+  expect(counted instanceof Error ? keys.length : counted).toBe(keys.length);
+  await listed.scenario.run(3_000);
+  expect(await listed.names({ r: 1 })).toEqual(keys);
+});
+
 it("a strict listing asks as many replicas as a strict get", async () => {
   await begin("lww");
   const quick = listed.store.bucket("quick", { mode: "lww", definition: { r: 1 } });

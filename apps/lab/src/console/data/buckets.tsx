@@ -24,7 +24,7 @@ export function Buckets({ buckets }: { buckets: readonly BucketLook[] }) {
   const about = whyEstimated ? "~" : "";
   const columns = Object.values(COLUMNS).filter(({ cell }) => buckets.some(cell));
   return (
-    <Card title="Buckets" aside="sizes without the copies">
+    <Card title="Buckets" aside="without the copies, but with expired keys until they are removed">
       {buckets.length === 0 ? (
         <p class="hint">There is no bucket yet, or none for which you have a permission.</p>
       ) : (

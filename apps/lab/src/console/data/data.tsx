@@ -37,6 +37,9 @@ export function Data({ look }: { look: ClusterLook }) {
           {Object.entries(indexes ?? {}).map(([name, fields]) => (
             <Query key={name} at={at} name={name} fields={fields} />
           ))}
+          {at.index !== undefined && !group && indexes?.[at.index] === undefined && (
+            <p class="hint">This bucket has no index “{at.index}”, so the query has no result.</p>
+          )}
         </div>
       ) : (
         <Key key={JSON.stringify([bucket, group, key])} look={look} at={at} />

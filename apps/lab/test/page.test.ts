@@ -223,7 +223,7 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
     for (const { button } of steps) {
       await page.getByRole("button", { name: button, exact: true }).click();
     }
-    await page.getByText("Your story is over. This is different now:").waitFor();
+    await page.getByText("Your story is over. At its end, this was different:").waitFor();
     await page.reload();
     await page.locator(".new-story").getByText("nothing on n1, n2 and n3.").waitFor();
     await expectShown(() => page.getByRole("button", { name: "Next:" }).count()).toBe(1);

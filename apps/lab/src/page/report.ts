@@ -1,11 +1,13 @@
 // Sentences that are true of any run, because they only say what the clients were told and what the machines hold.
 import type { NodeId } from "@coterie/core";
-import { hasTombstone, valuesAt } from "../scenes/acts.ts";
+import { hasTombstone } from "../scenes/acts.ts";
 import type { Finding, Scene } from "../scenes/scene.ts";
 import { list, ms, nameOf } from "../words.ts";
 import { type Experiment, endOf, type ShownCall } from "../world/experiment.ts";
 import { opinionsOf } from "../world/opinions.ts";
 import type { PlayedStep } from "../world/player.ts";
+
+const NOTHING = "nothing";
 
 /**
  * What people were told during a step. Calls that ended alike share a sentence. Only what the visitor has tried gets
@@ -75,14 +77,19 @@ export function stateInWords(experiment: Experiment, scene: Scene): Finding[] {
   ];
 }
 
-/** What the machines have that keep a key: "“salt” on n4, nothing on n1 and n2". */
+/** What the replicas of a key have, and other machines if they have anything: "“salt” on n4, nothing on n1 and n2". */
 function heldInWords(experiment: Experiment, key: string): string {
   const heldBy = (id: NodeId): string => {
-    const values = valuesAt(experiment, id, key).sort();
-    if (values.length > 0) return quoted(values);
-    return hasTombstone(experiment, id, key) ? "the note “deleted”" : "nothing";
+    const rows = experiment.held(id, key);
+    const live = rows.flatMap(({ versions }) => versions).filter(({ isDeleted }) => !isDeleted);
+    const values = new Set(live.map((version) => experiment.valueOf(version)));
+    if (values.size === 0 && !hasTombstone(experiment, id, key)) return NOTHING;
+    const held = values.size > 0 ? quoted([...values].sort()) : "the note “deleted”";
+    return rows.every(({ hintFor }) => hintFor.length > 0) ? `${held} as a hint` : held;
   };
-  const holders = Map.groupBy(experiment.primaries(key).sort(), heldBy);
+  const primaries = experiment.primaries(key);
+  const shown = experiment.nodes.filter((id) => primaries.includes(id) || heldBy(id) !== NOTHING);
+  const holders = Map.groupBy(shown.sort(), heldBy);
   return [...holders].map(([held, ids]) => `${held} on ${list(ids)}`).join(", ");
 }
 

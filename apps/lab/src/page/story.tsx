@@ -161,6 +161,7 @@ function Outcome({ scene, findings }: { scene: Scene; findings: readonly Finding
   return (
     <section class="outcome" aria-live="polite">
       <Decided />
+      <p>At the end of the {isNewStory && "first "}story:</p>
       <Findings findings={findings} canWatch={!isNewStory} />
       <p class="idea">{scene.idea}</p>
       {scene.twin !== undefined && !isNewStory && (
@@ -253,9 +254,9 @@ function NewStory() {
         </>
       ) : (
         <>
-          <p>Your story is over.{ending.news.length > 0 && " This is different now:"}</p>
+          <p>Your story is over.{ending.news.length > 0 && " At its end, this was different:"}</p>
           <Findings findings={ending.news} canWatch={false} />
-          {ending.same.length > 0 && <p>This is as in the first story:</p>}
+          {ending.same.length > 0 && <p>This was as in the first story:</p>}
           <Findings findings={ending.same} canWatch={false} />
         </>
       )}

@@ -37,6 +37,14 @@ test.each(["hello", "carts"])(
   },
 );
 
+test("the end of a changed run names the stand-ins that hold a write", async () => {
+  const clicks = "0,next;100,next;8491,burn,n2;11074,burn,n4;13858,kill,n1;24493,next;25493,next";
+  const visit = await Visit.open(decodeAddress(`#neighbour/0/40594/${clicks}`)!);
+  await visit.finish();
+  const held = visit.ending!.news.find(({ subject }) => subject === "party");
+  expect(held!.text).toContain("“at 8” as a hint on n3 and n5");
+});
+
 test("a new act in the past replaces what came after it, and the step of that moment goes on", async () => {
   const visit = await Visit.unchanged(sceneOf("hello"), "first");
   await visit.goTo(50);

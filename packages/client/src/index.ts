@@ -148,6 +148,6 @@ export {
   type WriteOptions,
   type Written,
 } from "./core.ts";
-export type { DeleteManyOptions, KeyEntry, PutManyOptions } from "./ranges/many.ts";
+export type { DeleteManyOptions, KeyEntry, List, PutManyOptions } from "./ranges/many.ts";
 export type { CallLimits } from "./time/call-time.ts";
 export type { LossIn, NameOfUnstorable } from "./values/storable.ts";

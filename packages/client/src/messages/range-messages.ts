@@ -54,8 +54,10 @@ export function rangeFields(
       `the limit of a page is a whole number from 1 to ${LIMITS.max}, not the ${typeof limit} ${limit}: ${advice}`,
     );
   }
-  if (typeof reverse !== "boolean")
-    throw new CoterieError("INVALID", `reverse is true or false, not a ${typeof reverse}`);
+  for (const [name, flag] of Object.entries({ reverse, keysOnly })) {
+    if (typeof flag !== "boolean")
+      throw new CoterieError("INVALID", `${name} is true or false, not a ${typeof flag}`);
+  }
   return {
     $typeName: "coterie.v1.GetRangeRequest",
     from: boundOf(options, "from"),

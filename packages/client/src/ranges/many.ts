@@ -35,6 +35,7 @@ export interface KeyEntry {
   readonly group?: Key | undefined;
 }
 
+/** What `putMany` and `deleteMany` take. */
 export type List<Item> = Iterable<Item> | AsyncIterable<Item>;
 
 /** A write of `putMany` or `deleteMany` that failed. */

@@ -71,6 +71,10 @@ const AS_STORED: Member<RawValue>["codec"] = {
  * reject with a `CoterieError`.
  */
 export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
+  /** Reads one page of keys, like the `range` of other buckets. It also takes `keysOnly`. */
+  declare readonly range: (
+    options?: RangeOptions & Pick<ReadOptions, "bookmark"> & RawRangeOptions,
+  ) => Promise<RangePage<RawEntry>>;
   readonly #parts: RawBucketParts;
 
   /** Use `Store.rawBucket`. */
@@ -127,12 +131,6 @@ export class RawBucket extends ReadableBucket<RawRead, RawEntry> {
    */
   group(name: Key): RawBucket {
     return new RawBucket({ ...this.#parts, group: groupBytes(name, this.#parts.group) });
-  }
-
-  override range(
-    options: RangeOptions & Pick<ReadOptions, "bookmark"> & RawRangeOptions = {},
-  ): Promise<RangePage<RawEntry>> {
-    return super.range(options);
   }
 
   /** Begins a transaction, if the bucket is linearizable. See `LinearizableBucket.atomic`. */

@@ -152,3 +152,17 @@ test("a listing waits beyond its timeout while the nodes get on with ordering th
     expect(await cluster.outcome(keysOf({ timeoutMs: 2_000 }))).toMatchObject(outcome);
   }
 });
+
+test("a group is listed, although the key that a node has named for it is gone when the client reads it", async () => {
+  const matches = [{ group: encodeUtf8("g"), entry: { key: encodeUtf8("k"), tooLarge: true } }];
+  for (const id of ["a", "b", "c"]) {
+    cluster.scripts.set(id, ({ body }) =>
+      body.case === "list"
+        ? { case: "list", value: create(ListResponseSchema, { matches, receipt }) }
+        : { case: "get", value: create(GetResponseSchema, { receipt }) },
+    );
+  }
+  const groups = Array.fromAsync(cluster.store.rawBucket("notes").groups());
+  expect((await cluster.outcome(groups)).result).toMatchObject([{ group: "g" }]);
+  expect((await cluster.outcome(keysOf())).result).toEqual([]);
+});

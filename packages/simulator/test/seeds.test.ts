@@ -321,6 +321,17 @@ it.each([1, 2, 4, 5])(
   },
 );
 
+it("a group is listed although the key that stood for it is deleted meanwhile, seed 24458739", async () => {
+  const features = { listings: true, deletes: true, ringChanges: true, faults: FAULT_KINDS };
+  const { violations } = await simulate({
+    seed: 24_458_739,
+    nodes: 5,
+    operations: 150,
+    ...features,
+  });
+  expect(violations).toEqual([]);
+});
+
 it.each([4, 7_200_064])(
   "restores, undos and bookmarks stay right after rounds have forgotten, seed %i",
   async (seed) => {

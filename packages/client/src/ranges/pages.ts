@@ -96,7 +96,8 @@ async function listPage(
   };
   const ask = () => ready(options, (each) => list(parts, each, next));
   const answer = await whenBuilt(kvClient, ask, options.signal, goesOn);
-  const fits = ({ siblings }: RawRead): boolean => siblings.length > 0;
+  // The one key of a group may have gone since the node has read it. The group has existed, and may have other keys.
+  const fits = ({ siblings }: RawRead): boolean => options.groupsOnly || siblings.length > 0;
   const matches = await readMatches(answer, { kvClient, bucket, options: () => options, fits });
   return {
     entries: matches.map(({ key, read }) => ({ read, ...namesOf(key) })),

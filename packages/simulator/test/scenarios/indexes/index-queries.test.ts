@@ -281,15 +281,19 @@ it("a write that one replica alone has is found once it has reached the others",
 });
 
 describe("a page", () => {
-  it("has a key that is edited between the reads of its entry and of its value", async () => {
-    await begin("linearizable");
-    await people.put("n1", aged(100));
-    for (const age of [100, 101, 102]) {
-      const asking = people.ask("n1", { limit: 1_000 });
-      await people.put("n2", { k99: { age } });
-      expect(await people.until(asking)).toMatchObject({ matches: { length: 100 } });
-    }
-  });
+  // A monotonic query gets each key after it has read the entries.
+  it.each(["linearizable", "lww"] as const)(
+    "has a key that is edited between the reads of its entry and of its value, if %s",
+    async (mode) => {
+      await begin(mode);
+      await people.put("n1", aged(100));
+      for (const age of [100, 101, 102]) {
+        const asking = people.ask("n1", { limit: 1_000, monotonic: mode === "lww" });
+        await people.put("n2", { k99: { age } });
+        expect(await people.until(asking)).toMatchObject({ matches: { length: 100 } });
+      }
+    },
+  );
 
   it("goes only as far as every answer is complete", async () => {
     await begin("lww");

@@ -20,8 +20,8 @@ export const V8_FLAGS: readonly string[] = [
   // With this, the threads free the buffers of large values early (`collectBuffersAfter` of the storage).
   "--expose-gc",
   // A put costs several times as much until its code is optimized. With these flags, the quick compiler (Maglev) takes
-  // a function early, and the slow one (Turbofan) only when it is very hot. So the first 5,000 puts of new nodes take a
-  // fifth less CPU.
+  // a function early, and the slow one (Turbofan) only when it is very hot. So the first 15,000 puts of new nodes take an
+  // eighth less CPU, for 30 MiB more memory. Without Turbofan they would take less still, but a warm put a fifth more.
   "--invocation-count-for-maglev=100",
   "--minimum-invocations-after-ic-update=100",
   "--invocation-count-for-turbofan=20000",

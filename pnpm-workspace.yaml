@@ -49,7 +49,7 @@ catalog:
   commander: 15.1.0
   csv-parse: 7.0.3
   luxon: 3.7.2
-  "@types/luxon": ^3.7.6
+  "@types/luxon": ^3.7.7
   "@streamparser/json": 0.0.26
   express: 5.3.0
   express-session: 1.19.0
@@ -69,7 +69,7 @@ catalog:
   open: 11.0.4
   picocolors: ^1.1.1
   playwright-core: 1.66.1
-  preact: 11.3.0
+  preact: 11.3.1
   pino: 10.4.0
   pino-pretty: 13.2.0
   pretty-bytes: 7.2.0
@@ -81,7 +81,7 @@ catalog:
   sirv: 3.0.2
   tsx: 4.23.18
   uplot: 1.6.32
-  vega: 6.5.0
+  vega: 6.5.1
   vega-lite: 6.6.0
   vite: 8.4.6
   vitest: 5.1.2

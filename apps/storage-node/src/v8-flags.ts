@@ -20,9 +20,10 @@ export const V8_FLAGS: readonly string[] = [
   // With this, the threads free the buffers of large values early (`collectBuffersAfter` of the storage).
   "--expose-gc",
   // A put costs several times as much until its code is optimized. With these flags, the quick compiler (Maglev) takes
-  // a function early, and the slow one (Turbofan) only when it is very hot. So the first 15,000 puts of new nodes take an
-  // eighth less CPU, for 30 MiB more memory. Without Turbofan they would take less still, but a warm put a fifth more.
-  "--invocation-count-for-maglev=100",
+  // a function early, and the slow one (Turbofan) only when it is very hot. So the first 15,000 puts of new nodes take a
+  // tenth less CPU, for 15 MiB more memory. An earlier Maglev queues more work, which takes 25 MiB and gains nothing.
+  // Without Turbofan, the first puts would be cheaper still, but a warm put would cost a fifth more.
+  "--invocation-count-for-maglev=200",
   "--minimum-invocations-after-ic-update=100",
   "--invocation-count-for-turbofan=20000",
   // With 0, Node gives V8 one thread fewer than there are cores, however many those are. On a small machine, the usual

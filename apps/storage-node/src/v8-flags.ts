@@ -20,8 +20,8 @@ export const V8_FLAGS: readonly string[] = [
   // With this, the threads free the buffers of large values early (`collectBuffersAfter` of the storage).
   "--expose-gc",
   // A put costs several times as much until its code is optimized. With these flags, the quick compiler (Maglev) takes
-  // a function early, and the slow one (Turbofan) only when it is very hot. So the first 15,000 puts of new nodes take a
-  // tenth less CPU, for 15 MiB more memory. An earlier Maglev queues more work, which takes 25 MiB and gains nothing.
+  // a function early, and the slow one (Turbofan) only when it is very hot. So the first 15,000 puts of new nodes take
+  // a tenth less CPU, for 15 MiB more memory. An earlier Maglev queues more work, which takes 25 MiB and gains nothing.
   // Without Turbofan, the first puts would be cheaper still, but a warm put would cost a fifth more.
   "--invocation-count-for-maglev=200",
   "--minimum-invocations-after-ic-update=100",

@@ -58,6 +58,20 @@ async function expectFeed(store: Store): Promise<void> {
   expect(delivered[0]).toMatchObject({ key: "k", read: { value: 1 } });
 }
 
+/** Expects that a new group is counted, and listed without its values, whichever build answers. */
+async function expectGroupListed(store: Store, name: string): Promise<void> {
+  const group = store.bucket<number>("grouped").group(name);
+  const all = { w: 3, strict: true };
+  await group.put("both", 1, "unseen", all);
+  await group.put("both", 2, "unseen", all);
+  await group.put("one", 1, "unseen", all);
+  await group.put("gone", 1, "unseen", all);
+  await group.delete("gone", await group.get("gone", { r: 3 }), all);
+  const { entries } = await store.rawBucket("grouped").group(name).range({ keysOnly: true });
+  expect(entries.map(({ siblings }) => siblings.length)).toEqual([2, 1]);
+  expect(await group.count()).toBe(2);
+}
+
 /** Starts the release once more, as a new node and on data of the present build. */
 async function expectReleaseRefused(cluster: RealCluster, released: ReleasedBuild): Promise<void> {
   const where = ["--listen", "127.0.0.1:0", "--data", join(cluster.directory, "n4")];
@@ -99,6 +113,7 @@ test.concurrent("a cluster of the last release is replaced node by node, rolled 
     let ordered = 0;
     const order = () => orders.put(`${ordered++}`, { items: [{ sku: "tea", n: 1 }] }, { w: 3 });
     await order();
+    await expectGroupListed(present, "first");
     await load.goesOn(200);
     const there = [program, released.program] as const;
     const back = [released.program, program] as const;
@@ -116,6 +131,7 @@ test.concurrent("a cluster of the last release is replaced node by node, rolled 
         if (id === "n1") await expectAnswers(cluster, earlierBuild);
         await expectFeed(id === "n2" ? earlier : present);
         await order();
+        await expectGroupListed(present, `after ${ordered}`);
       }
     }
     cluster.programOf = () => program;

@@ -1,10 +1,11 @@
 // Large stores are filled offline, in the order of their rows. Ten million puts would take an hour for each build.
-// The last release writes the files, so that both builds can open them.
+// Each build writes its own files, so that no node converts or sorts its rows during the turns.
 import { randomBytes } from "node:crypto";
 import {
   createReadStream,
   existsSync,
   mkdirSync,
+  readFileSync,
   renameSync,
   rmSync,
   writeFileSync,
@@ -40,45 +41,47 @@ export interface Filling {
 
 type Engine = typeof import("@coterie/shard-engine");
 
-/** The file in `directory` with this many keys. It is written if it is missing. `release` is a built copy. */
+/** The file in `directory` with this many keys. It is written if it is missing. `build` is a built copy. */
 export async function filledShard(
-  release: string,
+  build: string,
   directory: string,
   filling: Filling,
 ): Promise<string> {
   const { keys, isGroup, valueBytes } = filling;
+  const { version } = JSON.parse(readFileSync(join(build, "package.json"), "utf8"));
   const kind = (isGroup ? "-in-a-group" : "") + (valueBytes ? `-of-${valueBytes}` : "");
-  const file = join(directory, `${keys}-keys${kind}-level-${FEATURE_LEVEL}.sqlite`);
+  const file = join(directory, `${keys}-keys${kind}-of-release-${version}.sqlite`);
   if (existsSync(file)) return file;
   const unfinished = `${file}.unfinished`;
   mkdirSync(directory, { recursive: true });
   for (const ending of ["", "-wal"]) rmSync(unfinished + ending, { force: true });
-  const engine: Engine = await import(join(release, "packages/shard-engine/dist/index.js"));
-  await finishLayout(release, unfinished);
-  fill(engine, await openStore(release, unfinished), filling);
-  await finishLayout(release, unfinished);
+  const engine: Engine = await import(join(build, "packages/shard-engine/dist/index.js"));
+  await finishLayout(build, unfinished);
+  fill(engine, await openStore(build, unfinished), filling);
+  await finishLayout(build, unfinished);
   renameSync(unfinished, file);
   return file;
 }
 
-/** Gives the rows of a filled file to an empty node of the release, which has one shard and does not run. */
+/** Gives the rows of a filled file to an empty node of the same build, which has one shard and does not run. */
 export async function copyRows(
-  release: string,
+  build: string,
   filled: string,
   dataDirectory: string,
 ): Promise<void> {
   const file = join(dataDirectory, SHARD_FILE);
-  const empty = await openStore(release, file);
+  const empty = await openStore(build, file);
   const reading = empty.begin();
   const meta = reading.range("meta", new Uint8Array(), undefined, META_ENTRIES_MAX);
   reading.rollback();
   empty.close();
   await copyByPages(filled, file);
-  const store = await openStore(release, file);
+  const store = await openStore(build, file);
   const writing = store.begin();
   for (const { key, value } of meta) {
-    // The node keeps its identity and its ring. The Merkle leaves belong to the rows.
-    if (!Buffer.from(key).toString().startsWith("leaves/")) writing.put("meta", key, value);
+    // The node keeps its identity and its ring. The Merkle leaves and the indexes belong to the rows.
+    if (!/^(leaves\/(?!key-order)|index\/)/.test(Buffer.from(key).toString()))
+      writing.put("meta", key, value);
   }
   writing.commit();
   store.close();
@@ -129,7 +132,7 @@ async function openStore(
 }
 
 function fill(
-  { ShardEngine, encodeRingRecord, tokenOf }: Engine,
+  { ShardEngine, encodeRingRecord, tokenOf, KEY_ORDERS }: Engine,
   store: OrderedStore,
   { keys, isGroup, valueBytes = FILLED.valueBytes }: Filling,
 ): void {
@@ -158,6 +161,9 @@ function fill(
       ...(isGroup && { featureLevel: 3 }),
     }),
   });
+  commit();
+  // Release 0.9.0 has no key order.
+  if (KEY_ORDERS) shard.stage({ type: "setIndexes", indexes: KEY_ORDERS });
   commit();
   // Once the leaves of the empty partitions are known, they follow each write. No node has to read all rows then.
   while (!shard.stats().counted) shard.scrub(BATCH_ROWS);

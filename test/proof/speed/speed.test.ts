@@ -1,10 +1,13 @@
+import { join } from "node:path";
 import { CoterieError } from "@coterie/client";
+import { systemClock, systemRandom } from "@coterie/core";
+import { KEY_ORDERS, ShardEngine } from "@coterie/shard-engine";
 import { SqliteStore } from "@coterie/storage-sqlite";
 import { expect, onTestFinished, test } from "vitest";
 import { RELEASES } from "../../releases/releases.ts";
 import { temporaryDirectory } from "../../support/real-cluster.ts";
 import { noteCall, startCourse } from "./crowd-load.ts";
-import { filledShard } from "./filled-shard.ts";
+import { copyRows, filledShard, SHARD_FILE } from "./filled-shard.ts";
 import { type Result, sectionOf, sourcesOf, TABLES } from "./manual-tables.ts";
 import { calmFrom, lowestShare } from "./offered-load.ts";
 import { svgOf, timelinePlot } from "./plot.ts";
@@ -143,6 +146,30 @@ test("a node of the last release finds no key to link in a filled file", async (
   const { unlinked } = store.stats();
   store.close();
   expect(unlinked).toEqual({});
+});
+
+test("a node that gets the rows of a filled file has their key order at once", async () => {
+  const { path, remove } = temporaryDirectory();
+  onTestFinished(remove);
+  const open = () =>
+    ShardEngine.open(SqliteStore.open(join(path, SHARD_FILE)), {
+      shard: 0,
+      shards: 1,
+      clock: systemClock,
+      random: systemRandom,
+    });
+  const empty = open();
+  empty.stage({ type: "setIndexes", indexes: KEY_ORDERS });
+  empty.commit();
+  empty.close();
+  await copyRows(ROOT, await filledShard(ROOT, path, { keys: 1_000 }), path);
+  const shard = open();
+  const { indexes } = shard.stats();
+  shard.close();
+  expect(indexes).toMatchObject([
+    { linearizable: false, builtShare: 1, entries: 1_000 },
+    { linearizable: true, builtShare: 1 },
+  ]);
 });
 
 test("the plot over time shades the fault, and has a point in the middle of each step", async () => {

@@ -309,16 +309,14 @@ export class Stores {
     }: { owners?: number; options?: string[]; via?: string[]; loadVia?: string[] } = {},
   ): Promise<Coterie> {
     const { keys } = filling;
-    const writer = this.#copyOf("the release");
-    const filled = keys > 0 && (await filledShard(writer, this.#filled, filling));
+    const filled = keys > 0 && (await filledShard(build, this.#filled, filling));
     console.error(`  ${name}: ${nodes} nodes start with ${keys} keys`);
-    const programOf = (root: string) => (): string => join(root, "apps/cli/bin/coterie");
     const addresses = (await freePorts(nodes)).map((port) => `127.0.0.1:${port}`);
     const cluster = await RealCluster.startAt(
       addresses.map((listen) => ({ listen, advertise: listen, via })),
       ["--shards", "1", ...options],
       owners,
-      programOf(filled ? writer : build),
+      () => join(build, "apps/cli/bin/coterie"),
     );
     const ids = cluster.nodes.map(({ id }) => id);
     this.#closers.push(() => cluster.kill(...ids).then(() => cluster.stop()));
@@ -326,9 +324,8 @@ export class Stores {
     if (filled) {
       await cluster.end(...ids);
       await Promise.all(
-        cluster.nodes.map(({ dataDirectory }) => copyRows(writer, filled, dataDirectory)),
+        cluster.nodes.map(({ dataDirectory }) => copyRows(build, filled, dataDirectory)),
       );
-      cluster.programOf = programOf(build);
       await cluster.restart(...ids);
       await cluster.settled({ recovered: true });
     }

@@ -16,6 +16,7 @@ import { finished } from "node:stream/promises";
 import { encodeUtf8, systemClock, systemRandom } from "@coterie/core";
 import type { OrderedStore } from "@coterie/shard-engine";
 import { encodeRowKey } from "@coterie/shard-engine";
+import { prefixEnd } from "@coterie/versions";
 import { RELEASES } from "../../releases/releases.ts";
 import { thousands } from "../report/text-table.ts";
 import { GROUP, orderedKey } from "./load.ts";
@@ -32,6 +33,7 @@ const PAGE_BYTES = 8_192;
 const BATCH_ROWS = 2_000;
 const PROGRESS_ROWS = 1_000_000;
 const META_ENTRIES_MAX = 100_000;
+const ACTORS = encodeUtf8("actor/");
 
 export interface Filling {
   readonly keys: number;
@@ -78,6 +80,9 @@ export async function copyRows(
   await copyByPages(filled, file);
   const store = await openStore(build, file);
   const writing = store.begin();
+  // With an actor that the node does not know, it would think that an earlier release had run, and sort its keys anew.
+  const actors = writing.range("meta", ACTORS, prefixEnd(ACTORS), META_ENTRIES_MAX);
+  for (const { key } of actors) writing.delete("meta", key);
   for (const { key, value } of meta) {
     // The node keeps its identity and its ring. The Merkle leaves and the indexes belong to the rows.
     if (!/^(leaves\/(?!key-order)|index\/)/.test(Buffer.from(key).toString()))

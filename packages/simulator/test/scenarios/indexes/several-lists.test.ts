@@ -1,7 +1,13 @@
 // Indexes of which several fields lead into lists.
 import { encodeUtf8, LOWEST_RUNNING_LEVEL } from "@coterie/core";
 import { FEATURE_LEVEL } from "@coterie/hash-ring/internal";
-import { create, Encoding, Error_Code, PutRequestSchema } from "@coterie/wire";
+import {
+  create,
+  Encoding,
+  Error_Code,
+  ExplainKeyRequestSchema,
+  PutRequestSchema,
+} from "@coterie/wire";
 import { afterEach, expect, it } from "vitest";
 import { Scenario, type ScenarioOptions } from "../../../src/scenario/scenario.ts";
 import { IndexedBucket, type MODES } from "./indexed-bucket.ts";
@@ -81,20 +87,30 @@ it("a query names a key with too many combinations, until that key is changed", 
   expect(await orders.find("n2", { equals: ["1"] })).toBe("g/huge k");
 });
 
-it("an index from before the upgrade gets the entries by itself, once the upgrade is finalized", async () => {
-  await begin("lww", { featureLevel: LOWEST_RUNNING_LEVEL });
-  await orders.open("n1", BY_ITEM);
-  await orders.put("n1", ORDERS);
-  for (const { id } of scenario.cluster.nodes) {
-    scenario.crash(id);
-    scenario.machine(id).featureLevel = FEATURE_LEVEL;
-    await scenario.start(id);
-    await scenario.run(2_000);
-  }
-  // The scrub after a start would find the lacking entries too.
-  await scenario.run(120_000);
-  expect(await orders.find("n2", MILK)).toBe("");
-  await orders.until(orders.at("n1").operators.upgrades.finalize());
-  await scenario.run(3_000);
-  expect(await orders.find("n2", MILK)).toBe("one two");
-});
+it.each(["lww", "linearizable"] as const)(
+  "an index from before the upgrade gets the entries by itself, once the upgrade is finalized (%s)",
+  async (mode) => {
+    await begin(mode, { featureLevel: LOWEST_RUNNING_LEVEL });
+    await orders.open("n1", BY_ITEM);
+    await orders.put("n1", ORDERS);
+    for (const { id } of scenario.cluster.nodes) {
+      scenario.crash(id);
+      scenario.machine(id).featureLevel = FEATURE_LEVEL;
+      await scenario.start(id);
+      await scenario.run(2_000);
+    }
+    // The scrub after a start would find the lacking entries too.
+    await scenario.run(120_000);
+    expect(await orders.find("n2", MILK)).toBe("");
+    const two = create(ExplainKeyRequestSchema, { bucket: orders.name, key: encodeUtf8("two") });
+    const explained = async () =>
+      (await orders.until(orders.at("n1").operators.explain(two))).replicas[0].indexes;
+    expect(await explained()).toMatchObject([
+      { terms: [], whyNone: expect.stringContaining("coterie upgrade finalize") },
+    ]);
+    await orders.until(orders.at("n1").operators.upgrades.finalize());
+    await scenario.run(3_000);
+    expect(await orders.find("n2", MILK)).toBe("one two");
+    expect(await explained()).toMatchObject([{ terms: ['["milk",3]'], whyNone: "" }]);
+  },
+);

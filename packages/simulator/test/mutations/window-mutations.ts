@@ -30,9 +30,17 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
     edit("client/locks/lock.js", "this.#areNodesBusy ? this.#validMs : 0", "0"),
   ),
   mutationShownBy(
-    load("a lock is renewed"),
+    {
+      folder: "packages/client/test",
+      file: "lock-renewals.test.ts",
+      title: "once busy nodes have refused",
+    },
     "windows: each renewal of a lock begins with too little time for busy nodes",
-    edit("client/locks/lock.js", "this.#areNodesBusy ||=", "this.#areNodesBusy ="),
+    editOfFile(
+      "packages/client/src/locks/lock.ts",
+      "this.#areNodesBusy ||=",
+      "this.#areNodesBusy =",
+    ),
   ),
   mutationShownBy(
     { file: "overload/far-replicas.test.ts", title: "does not flood" },

@@ -1,10 +1,12 @@
-import { encodeUtf8, SeededRandom } from "@coterie/core";
+import { decodeUtf8, encodeUtf8, SeededRandom } from "@coterie/core";
+import { isFailure } from "@coterie/node";
 import {
   BucketMode,
   CreateBucketRequestSchema,
   create,
   Error_Code,
   ExplainKeyRequestSchema,
+  ListKeysRequestSchema,
   Regions,
 } from "@coterie/wire";
 import { afterEach, expect, it } from "vitest";
@@ -190,6 +192,20 @@ it.each(["us", "all"])(
     expect(inTime).toMatchObject({ value: { value: "new" } });
   },
 );
+
+it("ListKeys at a node outside the home lists the keys of the home", async () => {
+  const partitions = 16;
+  await begin({ ...TWO, partitions }, "us");
+  const { clients } = s.machine("eu1").storageNode!;
+  const listed: string[] = [];
+  for (let partition = 0; partition < partitions; partition++) {
+    const request = create(ListKeysRequestSchema, { bucket: BUCKET.name, partition });
+    const page = await done(clients.listKeys(request));
+    if (isFailure(page)) throw new Error(page.message);
+    listed.push(...page.keys.map(decodeUtf8));
+  }
+  expect(listed.sort()).toEqual(KEYS);
+});
 
 it("a backup has the keys of a far home, and its rows are restored in every region", async () => {
   await begin(TWO, "us");

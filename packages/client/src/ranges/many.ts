@@ -16,7 +16,8 @@ import {
   textOfKey,
 } from "../values/key.ts";
 import { snapshot } from "../values/snapshot.ts";
-import { LISTED_BY_GROUP_OF, type ScanParts } from "./pages.ts";
+import { ListedByGroup } from "./listed-by-group.ts";
+import type { ScanParts } from "./pages.ts";
 
 /** Options of `putMany`. They hold for each entry that does not name its own. */
 export interface PutManyOptions
@@ -219,7 +220,7 @@ export async function writeMany<Fields, W>(
 
 /** Without its group, such an entry would hit another key of the same name. */
 function checkOutsideGroups(entry: Key | KeyEntry, bucket: string, call: string): void {
-  if (LISTED_BY_GROUP_OF.get((entry as LiveKey).keyBytes) !== bucket) return;
+  if (ListedByGroup.bucketOf((entry as LiveKey).keyBytes) !== bucket) return;
   const message = `a group has listed this entry, which does not name it: call ${call} of that group, or pass \`key\` without \`keyBytes\` for the key outside all groups`;
   throw new CoterieError("INVALID", message);
 }

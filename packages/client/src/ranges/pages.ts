@@ -14,10 +14,11 @@ import type { KvClient } from "../messages/kv-client.ts";
 import { type PageOptions, rangeFields } from "../messages/range-messages.ts";
 import { checkCallOptions } from "../options/option-checks.ts";
 import type { CallLimits } from "../time/call-time.ts";
-import { groupBytes, type LiveKey, namesOf } from "../values/key.ts";
+import { groupBytes, type LiveKey, namesOf, textOfKey } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
 import type { Operations } from "../writes/operations.ts";
 import { type KeyRange, prefixBytes } from "./key-range.ts";
+import { ListedByGroup } from "./listed-by-group.ts";
 import { readMatches, whenBuilt } from "./matches.ts";
 import { isCursor } from "./range-cursor.ts";
 
@@ -50,9 +51,6 @@ export interface Page {
   readonly count: KeyCount | undefined;
 }
 
-/** By their `keyBytes`, the bucket of the entries that a group has listed. They do not name their group. */
-export const LISTED_BY_GROUP_OF: WeakMap<Uint8Array, string> = new WeakMap();
-
 /** `next` is that of the page before. A watch passes its `sender`. */
 export async function readPage(
   parts: ScanParts,
@@ -77,8 +75,10 @@ export async function readPage(
     throw invalid("a group has no groups: call this on the bucket");
   const asked = { ...options, after: next ?? after };
   const page = await ready(asked, (left) => kvClient.getRange(bucket, group, left, sender));
-  const entries = page.entries.map(({ key, read }) => ({ read, ...namesOf(key) }));
-  for (const { keyBytes } of entries) LISTED_BY_GROUP_OF.set(keyBytes, bucket);
+  const entries = page.entries.map(({ key, read }) => {
+    ListedByGroup.mark(key, bucket);
+    return { read, key: textOfKey(key), keyBytes: key };
+  });
   return { ...page, entries };
 }
 

@@ -43,7 +43,8 @@ export function goodputPlot(curves: readonly Goodput[]): Plot {
     width: 510,
     height: 280,
     data: { values },
-    mark: { type: "line", point: true },
+    // The legend of the dashes takes its stroke from the points.
+    mark: { type: "line", point: { stroke: "black", strokeWidth: 0 } },
     encoding: {
       x: {
         field: "perSecond",

@@ -103,14 +103,14 @@ it.each(["lww", "linearizable"] as const)(
     await scenario.run(120_000);
     expect(await orders.find("n2", MILK)).toBe("");
     const two = create(ExplainKeyRequestSchema, { bucket: orders.name, key: encodeUtf8("two") });
-    const explained = async () =>
-      (await orders.until(orders.at("n1").operators.explain(two))).replicas[0].indexes;
-    expect(await explained()).toMatchObject([
-      { terms: [], whyNone: expect.stringContaining("coterie upgrade finalize") },
-    ]);
+    const expectExplained = async (index: object) =>
+      expect(await orders.until(orders.at("n1").operators.explain(two))).toMatchObject({
+        replicas: Array(3).fill({ indexes: [index] }),
+      });
+    await expectExplained({ terms: [], whyNone: expect.stringContaining("upgrade finalize") });
     await orders.until(orders.at("n1").operators.upgrades.finalize());
     await scenario.run(3_000);
     expect(await orders.find("n2", MILK)).toBe("one two");
-    expect(await explained()).toMatchObject([{ terms: ['["milk",3]'], whyNone: "" }]);
+    await expectExplained({ terms: ['["milk",3]'], whyNone: "" });
   },
 );

@@ -19,7 +19,7 @@ import {
 import { faultEvent } from "../../node-event.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Membership } from "./membership.ts";
-import { FAR_HANDSHAKE_MS, type Peers, type PeersParts } from "./peers.ts";
+import { FAR_CONNECT_MS, FAR_HANDSHAKE_MS, type Peers, type PeersParts } from "./peers.ts";
 
 export interface FormerOwnersParts extends PeersParts {
   readonly facts: Pick<NodeFacts, "formerOwners" | "keepFormerOwner">;
@@ -34,7 +34,7 @@ const KEPT_MAX = 32;
 const CALL_INTERVAL_MS = 15_000;
 /** About this many members call an address in each interval, however large the cluster is. */
 const CALLERS = 3;
-const CALL_TIMEOUT_MS = 1_000 + FAR_HANDSHAKE_MS;
+const CALL_TIMEOUT_MS = 1_000 + FAR_CONNECT_MS;
 
 /**
  * Keeps calling the addresses of owners that have left or were removed. If such machines are started from old

@@ -25,7 +25,7 @@ import type { Lives } from "../../local/storage/lives.ts";
 import type { NodeFacts } from "../../local/storage/node-facts.ts";
 import type { NodeEvent } from "../../node-event.ts";
 import { VERSION } from "../../version.ts";
-import { FAR_HANDSHAKE_MS, type Peers } from "./peers.ts";
+import { FAR_CONNECT_MS, type Peers } from "./peers.ts";
 
 export interface MembershipParts {
   readonly self: NodeId;
@@ -283,7 +283,7 @@ export class Membership {
     } else {
       const link = peers.openLink(address);
       void link
-        .call(create(PeerCallSchema, { body }), SEND_TIMEOUT_MS + FAR_HANDSHAKE_MS, true)
+        .call(create(PeerCallSchema, { body }), SEND_TIMEOUT_MS + FAR_CONNECT_MS, true)
         .finally(() => link.close("said what there was to say"));
     }
   }

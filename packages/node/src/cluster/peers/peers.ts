@@ -101,6 +101,8 @@ const NEAR_MS = 25;
 const HANDSHAKES = 4;
 /** What a timeout must add if it includes connecting to an address that may be anywhere. */
 export const FAR_HANDSHAKE_MS: number = HANDSHAKES * ROUND_TRIP_MS_MAX;
+/** How long a link to such an address tries to connect. A message that needs a link of its own must wait that long. */
+export const FAR_CONNECT_MS: number = LINK_LIMITS.connectTimeoutMs + FAR_HANDSHAKE_MS;
 
 /** Assumed latency of a peer that has not answered yet. */
 const ASSUMED_LATENCY_MS = 2;

@@ -71,6 +71,19 @@ it("all nodes meet, none is suspected, and operators hear from each", async () =
   });
 });
 
+it("nodes that need nearly all the time that a link has for connecting hear of each other", async () => {
+  // The four handshakes take 4 s. On a real link, busy machines add what this one has in distance.
+  s = await Scenario.begin({ regions: { eu: 3 }, spares: { us: 3 }, roundTripMs: 1_000 });
+  await s.run(60_000);
+  for (const { id } of s.cluster.nodes) {
+    const status = await done(s.machine(id).storageNode!.operators.status());
+    // Probes are not made for such a distance, so a member may be suspected.
+    expect(isFailure(status) || status.nodes.map(({ state }) => state), id).toEqual(
+      Array(6).fill(expect.stringMatching(/alive|suspect/)),
+    );
+  }
+});
+
 it("ordinary buckets are created, used in each way, changed and dropped", async () => {
   const { eu, us } = await begin();
   expect((await done(us.rawBucket("none").get("k", EACH))).siblings).toEqual([]);

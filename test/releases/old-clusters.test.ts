@@ -236,14 +236,32 @@ test.concurrent("a node that waits for the raise refuses an older one, and both 
   await eventually(() => expect(cluster.log("n1")).toContain(STEPS));
 });
 
+const FIRST = ["n1", "n2", "n3"];
+
+/**
+ * Founds a cluster of 0.8.0 with one key. Of its owners, only `FIRST` run. `coterie init` waits until they have their
+ * votes on the ring. An owner that is stopped before that counts as never started.
+ */
+async function foundOld(owners: readonly string[], context: TestContext): Promise<RealCluster> {
+  if (withoutRelease !== undefined) context.skip(withoutRelease);
+  const old = await releasedBuild(ofLevel(8).commit);
+  const cluster = await RealCluster.unstarted(owners);
+  context.onTestFinished(() => cluster.stop());
+  cluster.programOf = () => old.program;
+  launch(cluster, FIRST);
+  await eventually(async () => {
+    const at = addressesOf(cluster).slice(0, FIRST.length).join(",");
+    const words = ["init", "--owners", owners.join(","), "--partitions", "64", "--cluster", at];
+    expect(await cluster.run(words, old)).toMatchObject({ code: 0 });
+  });
+  await run(cluster, "put carts alice milk");
+  return cluster;
+}
+
 test.concurrent("nodes of 0.8.0 are refused by the first upgraded one, which serves when the second is upgraded", {
   tags: "long",
-}, async ({ skip, onTestFinished }) => {
-  if (withoutRelease !== undefined) skip(withoutRelease);
-  const old = await releasedBuild(ofLevel(8).commit);
-  const cluster = await RealCluster.start(3, [], 3, () => old.program);
-  onTestFinished(() => cluster.stop());
-  await run(cluster, "put carts alice milk");
+}, async (context) => {
+  const cluster = await foundOld(FIRST, context);
   cluster.programOf = () => program;
   await cluster.end("n1");
   launch(cluster, ["n1"]);
@@ -260,29 +278,17 @@ test.concurrent("nodes of 0.8.0 are refused by the first upgraded one, which ser
 for (const cure of ["starts", "is removed"])
   test.concurrent(`the raise waits for a first owner that was never started, until it ${cure}`, {
     tags: "long",
-  }, async ({ skip, onTestFinished }) => {
-    if (withoutRelease !== undefined) skip(withoutRelease);
-    const old = await releasedBuild(ofLevel(8).commit);
-    const cluster = await RealCluster.unstarted(["n1", "n2", "n3", "n4"]);
-    onTestFinished(() => cluster.stop());
-    cluster.programOf = () => old.program;
-    const first = ["n1", "n2", "n3"];
-    launch(cluster, first);
-    await eventually(async () => {
-      const at = addressesOf(cluster).slice(0, 3).join(",");
-      const words = ["init", "--owners", "n1,n2,n3,n4", "--partitions", "64", "--cluster", at];
-      expect(await cluster.run(words, old)).toMatchObject({ code: 0 });
-    });
-    await run(cluster, "put carts alice milk");
-    await cluster.end(...first);
+  }, async (context) => {
+    const cluster = await foundOld([...FIRST, "n4"], context);
+    await cluster.end(...FIRST);
     cluster.programOf = () => program;
-    launch(cluster, first);
+    launch(cluster, FIRST);
     await eventually(async () =>
       expect(await run(cluster, "status")).toContain("n4 was never started"),
     );
     if (cure === "starts") await cluster.restart("n4");
     else await run(cluster, "ring remove n4");
-    await cluster.restart(...first);
+    await cluster.restart(...FIRST);
     expect(await levelOf(cluster)).toBe(LOWEST_RUNNING_LEVEL);
     expect(await run(cluster, "get carts alice")).toContain("milk");
   });

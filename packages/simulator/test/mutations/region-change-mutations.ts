@@ -34,7 +34,7 @@ export const REGION_CHANGE_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     { file: "regions/regions-far.test.ts", title: "all nodes meet" },
     "far regions: a first message of SWIM has no time to connect",
-    edit("node/cluster/peers/membership.js", "+ FAR_HANDSHAKE_MS", ""),
+    edit("node/cluster/peers/membership.js", "+ FAR_CONNECT_MS", ""),
   ),
   mutationShownBy(
     { file: "regions/regions-far.test.ts", title: "all nodes meet" },

@@ -100,6 +100,20 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
     "RETRY_FACTOR * lastedMs",
     "0",
   ),
+  ofGate(
+    "overload-gate.test.ts",
+    "leave the event loop to others",
+    "requests that end at once fill a turn without limit",
+    "ticket.beganMs >= this.#lateMs",
+    "false",
+  ),
+  ofGate(
+    "overload-gate.test.ts",
+    "credits for two turns",
+    "the credits ignore the work of a full turn",
+    "this.#isTurnFull ? this.#endedPermits : 0",
+    "0",
+  ),
   mutationShownBy(
     peak("less than its share"),
     "windows: a quiet bucket gets the credits of a busy one",

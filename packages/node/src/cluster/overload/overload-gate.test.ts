@@ -290,3 +290,54 @@ test("thousands of waiting requests that end at once do not fill the stack", asy
   await f.end();
   expect([ended, f.gate.requests]).toEqual([8_000, 0]);
 });
+
+/** A gate whose requests need only the event loop, for a millisecond each. No timer fires while they run. */
+function gateOfOneReplica() {
+  const time = new VirtualTime();
+  let spentMs = 0;
+  const clock = { nowMs: () => time.nowMs(), monotonicMs: () => time.monotonicMs() + spentMs };
+  const busy = () => ({ what: "the loop", queueMs: 5, isOwn: true });
+  const gate = new OverloadGate(clock, time, { noteCall: () => {}, busy, backlogMs: () => 0 });
+  const done: string[] = [];
+  const ask = (bucketName: string, permits: number) =>
+    gate.pass(
+      { ...SMALL, bucketName, permits, origin: { from: bucketName, knowsCredits: true } },
+      async () => {
+        await undefined;
+        spentMs++;
+        done.push(bucketName);
+        return DONE;
+      },
+    );
+  /** Lets the work of this turn end, and then the timers fire. */
+  const turn = async () => {
+    await new Promise(setImmediate);
+    time.step();
+  };
+  return { gate, done, ask, turn };
+}
+
+test("requests that end in the turn of their begin leave the event loop to others, and count as load", async () => {
+  const { gate, done, ask, turn } = gateOfOneReplica();
+  const pages = Array.from({ length: 5_000 }, () => ask("pages", 32));
+  await turn();
+  const quiet = ask("quiet", 1);
+  while (done.length < 4_000) await turn();
+  expect(done.slice(0, 30)).toContain("quiet");
+  expect(gate.atCapacity).toMatchObject({ busy: "the loop", busiestBucket: "pages" });
+  expect(gate.creditsOf("pages")).toBeLessThan(64);
+  while (gate.requests > 0) await turn();
+  expect(new Set(await Promise.all([...pages, quiet]))).toEqual(new Set([DONE]));
+});
+
+test("a client whose requests fill whole turns gets credits for two turns", async () => {
+  const { gate, done, ask, turn } = gateOfOneReplica();
+  let asked = 0;
+  while (done.length < 10_000) {
+    for (; asked - done.length < (gate.creditsOf("pages") ?? 1_024); asked++) void ask("pages", 32);
+    await turn();
+  }
+  // A turn is full after about 15 requests. As many more must wait, so that the next one is full too.
+  expect(gate.creditsOf("pages")).toBeGreaterThan(30);
+  expect(gate.creditsOf("pages")).toBeLessThan(64);
+});

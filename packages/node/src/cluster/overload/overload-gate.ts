@@ -9,6 +9,7 @@ import type { Busy } from "../peers/peer-load.ts";
 import { BucketCredits, UNLIMITED } from "./credits.ts";
 import { FairQueue, type Origin, type Queued } from "./fair-queue.ts";
 import { KEY_SLOTS } from "./key-slot.ts";
+import { LOOP_TARGET_MS } from "./load-meter.ts";
 import { Permits } from "./permits.ts";
 
 /** The weight of each permit of the latest request in the average time. */
@@ -128,6 +129,15 @@ export class OverloadGate {
   #forEachRegion: OverloadGate | undefined;
   #isTicking = false;
   #isDraining = false;
+  /** From this time on, the next tick is late. Infinite if none is to come. */
+  #lateMs = Number.POSITIVE_INFINITY;
+  /**
+   * A request has begun and ended while the tick was late, so it needed only this event loop. Permits do not limit such
+   * work, which could fill one turn for seconds. So nothing more begins before the tick.
+   */
+  #isTurnFull = false;
+  /** The permits that were given back since the last tick. */
+  #endedPermits = 0;
   /** No waiting request runs out of time before this. */
   #expiresMs = Number.POSITIVE_INFINITY;
   /** When the last request came, and when something was busy last. */
@@ -210,7 +220,7 @@ export class OverloadGate {
     const permits = Permits.heldFor(ticket.permits, joinsBatch);
     this.#count(ticket, 1);
     this.#lastMs = monotonicMs;
-    if ((this.#queue.length === 0 && this.#permits.hasRoom) || origin.priority === "forwarded") {
+    if ((this.#queue.length === 0 && this.#hasRoom) || origin.priority === "forwarded") {
       this.#begin(ticket, permits, monotonicMs);
       return;
     }
@@ -228,6 +238,8 @@ export class OverloadGate {
     this.#count(ticket, -1);
     this.#creditsIn(ticket.bucketName).running -= held;
     this.#permits.giveBack(held);
+    this.#endedPermits += held;
+    if (ticket.beganMs >= this.#lateMs) this.#isTurnFull = true;
     // A quick failure was no work. A slow one has probably run out of time.
     const tookMs = Math.min(monotonicMs - ticket.beganMs, TRAFFIC.gate.workMs);
     if (isDone || tookMs > this.#tookMs)
@@ -258,6 +270,10 @@ export class OverloadGate {
     });
   }
 
+  get #hasRoom(): boolean {
+    return this.#permits.hasRoom && !this.#isTurnFull;
+  }
+
   #begin(ticket: Ticket, permits: number, monotonicMs: number): void {
     ticket.held = permits;
     ticket.beganMs = monotonicMs;
@@ -270,7 +286,7 @@ export class OverloadGate {
   #beginWaiting(monotonicMs: number): void {
     if (this.#isDraining) return;
     this.#isDraining = true;
-    while (this.#queue.length > 0 && this.#permits.hasRoom) {
+    while (this.#queue.length > 0 && this.#hasRoom) {
       const next = this.#queue.shift();
       // A request that has only waited for the next tick was not held back.
       const wasHeld = next.sinceMs <= this.#busyMs;
@@ -298,6 +314,11 @@ export class OverloadGate {
   #tick(sinceLastMs: number, monotonicMs: number): void {
     const busy = this.#load.busy(this.#isFar);
     this.#isTicking = true;
+    // With credits for less than the work of a full turn, the node would run dry.
+    const turnPermits = this.#isTurnFull ? this.#endedPermits : 0;
+    this.#isTurnFull = false;
+    this.#endedPermits = 0;
+    this.#lateMs = Number.POSITIVE_INFINITY;
     if (busy?.isOwn) this.#ownBusyMs = monotonicMs;
     const cautionFromMs = monotonicMs - CAUTION_MS;
     const wasBusy = this.#busyMs > cautionFromMs && this.#ownBusyMs <= cautionFromMs;
@@ -305,9 +326,10 @@ export class OverloadGate {
     if (busy !== undefined) this.#noteBusy(busy, monotonicMs);
     this.#beginWaiting(monotonicMs);
     // While permits grow slowly, the surplus belongs in the clients too. Calls for other regions take no credits.
-    this.#adaptCredits((busy !== undefined || wasBusy) && !this.#isFar, monotonicMs);
+    this.#adaptCredits((busy !== undefined || wasBusy) && !this.#isFar, turnPermits, monotonicMs);
     this.#isTicking = this.#permits.needsTicks || this.#leastCredits < UNLIMITED;
     if (!this.#isTicking) return;
+    this.#lateMs = this.#clock.monotonicMs() + TRAFFIC.gate.tickMs + LOOP_TARGET_MS;
     this.#timers.after(TRAFFIC.gate.tickMs, () => {
       const nowMs = this.#clock.monotonicMs();
       this.#tick(nowMs - monotonicMs, nowMs);
@@ -330,9 +352,9 @@ export class OverloadGate {
     for (const each of expired) this.#shed(each);
   }
 
-  #adaptCredits(isBusy: boolean, monotonicMs: number): void {
+  #adaptCredits(isBusy: boolean, turnPermits: number, monotonicMs: number): void {
     this.#forgetIdleBuckets();
-    const share = this.#permits.limit / this.#buckets.size;
+    const share = Math.max(this.#permits.limit, turnPermits) / this.#buckets.size;
     this.#leastCredits = UNLIMITED;
     for (const [name, bucket] of this.#buckets) {
       const connections = this.#queue.connectionsIn(name);

@@ -7,7 +7,8 @@ import { RealCluster } from "../../support/real-cluster.ts";
 import { visit } from "../../support/visit.ts";
 
 const CALLERS = 4_000;
-const CALLS_MAX = 3_000_000;
+const ORDERS = 2_000;
+const CALLS_MAX = 1_000_000;
 let cluster: RealCluster;
 
 beforeAll(async () => {
@@ -56,12 +57,18 @@ test("the console says that clients want more than the nodes can do, and when th
   visit(["console", "--cluster", cluster.addresses], skip, async (page) => {
     await page.getByRole("heading", { name: "All 2 nodes are well" }).waitFor();
     await using store = await connect(cluster.node("n1").address, { region: "eu" });
-    const orders = store.bucket("orders", { mode: "lww" });
+    // A put costs its client about as much CPU as the node, which may then have room. A count costs the node far more.
+    const orders = store.bucket("orders", { mode: "lww" }).group("2026");
+    const patient = { timeoutMs: PATIENCE_MS };
+    await orders.putMany(
+      Array.from({ length: ORDERS }, (_, i) => ({ key: `o${i}`, value: "paid" })),
+      patient,
+    );
     let calls = 0;
     const endMs = performance.now() + PATIENCE_MS;
     const load = Array.from({ length: CALLERS }, async () => {
       while (calls++ < CALLS_MAX && performance.now() < endMs)
-        await orders.put(`o${calls % CALLERS}`, calls, { timeoutMs: PATIENCE_MS }).catch(() => {});
+        await orders.count(patient).catch(() => {});
     });
     try {
       await page

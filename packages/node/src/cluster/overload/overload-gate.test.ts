@@ -296,7 +296,7 @@ function gateOfOneReplica() {
   const time = new VirtualTime();
   let spentMs = 0;
   const clock = { nowMs: () => time.nowMs(), monotonicMs: () => time.monotonicMs() + spentMs };
-  const busy = () => ({ what: "the loop", queueMs: 5, isOwn: true });
+  const busy = () => ({ what: "the loop", queueMs: 5, isOwn: true as const });
   const gate = new OverloadGate(clock, time, { noteCall: () => {}, busy, backlogMs: () => 0 });
   const done: string[] = [];
   const ask = (bucketName: string, permits: number) =>

@@ -109,7 +109,10 @@ test("a visitor browses every kind of data, and sees a restart also after a relo
     await press("Data", "towns");
     await page.getByLabel("land").fill("de");
     await page.getByLabel("zip", { exact: true }).fill("2");
-    await press("Find", "north / t2");
+    await press("Find");
+    // The list of keys has the same link.
+    const found = page.getByRole("region", { name: "Index byZip" });
+    await found.getByRole("link", { name: "north / t2" }).click();
     expect(await value.locator("pre").textContent()).toContain('"zip": 2');
     await press("Data", "carts", "0xff00");
     expect(await value.locator("pre").textContent()).toMatch(/^00 01 02/);
@@ -172,7 +175,7 @@ test("each place has an address without the secret, and a list keeps focus and s
     const shows = (expected: string[]) =>
       eventually(async () => expect(await names()).toEqual(expected));
     await page.setViewportSize({ width: 1_000, height: 400 });
-    await page.getByRole("link", { name: "many" }).click();
+    await page.getByRole("link", { name: "many", exact: true }).click();
     await page.getByLabel("Key", { exact: true }).fill("k3");
     await page.keyboard.press("Enter");
     await shows([...KEYS.slice(20), ...KEYS.slice(20).map((key) => `big / ${key}`)]);
@@ -195,7 +198,7 @@ test("each place has an address without the secret, and a list keeps focus and s
     await shows(KEYS.slice(10).map((key) => `${key} / only`));
 
     await page.getByRole("link", { name: "Buckets" }).click();
-    await page.getByRole("link", { name: "towns" }).click();
+    await page.getByRole("link", { name: "towns", exact: true }).click();
     const index = page.getByRole("region", { name: "Index byZip" });
     await index.getByLabel("land").fill("de");
     await page.keyboard.press("Enter");

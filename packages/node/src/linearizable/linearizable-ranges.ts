@@ -46,6 +46,7 @@ import { refusalToWire } from "../local/wire/refusal.ts";
 import { receiptToWire } from "../local/wire/write-response.ts";
 import type { LinearizableBuckets } from "./linearizable-buckets.ts";
 import { entryOf, failureOf } from "./linearizable-messages.ts";
+import { type PageReader, PageReads } from "./page-reads.ts";
 
 export interface LinearizableRangesParts
   extends CoreWith<"peers" | "ringGossip" | "store" | "clockCheck"> {
@@ -87,9 +88,11 @@ const RINGS_MAX = 8;
  */
 export class LinearizableRanges {
   readonly #parts: LinearizableRangesParts;
+  readonly #reads: PageReads;
 
   constructor(parts: LinearizableRangesParts) {
     this.#parts = parts;
+    this.#reads = new PageReads(parts.intents);
   }
 
   /** `first` is the lowest key of the group. Any node can read. */
@@ -99,13 +102,14 @@ export class LinearizableRanges {
     deadlineMs: number,
   ): Promise<GetRangeResponse | Failure> {
     const { clock } = this.#parts;
+    const reader = this.#reads.begin(deadlineMs);
     let page = await this.#list(request, first, deadlineMs);
     for (let rings = 1; "isOtherRing" in page; rings++) {
       const hasTime = clock.monotonicMs() < deadlineMs && rings < RINGS_MAX;
       if (!page.isOtherRing || !hasTime) return failureOf(page);
       page = await this.#list(request, first, deadlineMs);
     }
-    return this.#fill(page, request, first, deadlineMs);
+    return this.#fill(page, request, first, reader, deadlineMs).finally(reader.end);
   }
 
   /** Lists the keys of this replica for the node that reads. */
@@ -214,13 +218,13 @@ export class LinearizableRanges {
     { keys, bound, lookedAt, receipt }: Page,
     { limit = PAGE_ENTRIES.usual, keysOnly, countOnly }: GetRangeRequest,
     { rowKey: first, n }: LinearizableKey,
+    reader: PageReader,
     deadlineMs: number,
   ): Promise<GetRangeResponse | Failure> {
     const { intents, clockCheck } = this.#parts;
     const nowMs = clockCheck.clusterMs;
     let failed: Failed | undefined;
     let isUnsettled = false;
-    const reader = { deadlineMs, isHasty: true };
     const open = keys.filter(
       ({ state }) => state === undefined || state.intent !== undefined || isExpired(state, nowMs),
     );
@@ -229,8 +233,8 @@ export class LinearizableRanges {
       const key = { rowKey: rowInGroup(first, each.key), n };
       const { state } = each;
       const read = await (state?.intent === undefined
-        ? intents.read(key, reader)
-        : intents.lookThrough(key, { type: "ok", state, receipt }, reader));
+        ? reader.read(key)
+        : intents.lookThrough(key, { type: "ok", state, receipt }, { deadlineMs, isHasty: true }));
       if (read.type === "failed") failed = read;
       else each.state = read.state;
       isUnsettled ||= read.isUnsettled === true;

@@ -15,7 +15,11 @@ export const BULKHEAD_MUTATIONS: readonly Mutation[] = [
   mutationShownBy(
     idle("the disks turn slow"),
     "bulkheads: a sync counts as load",
-    edit("node/local/storage/work-follower.js", "beganMs - inSyncsMs", "beganMs"),
+    edit(
+      "node/local/storage/work-follower.js",
+      " - (syncedMsAt(syncs, monotonicMs) - syncedMs)",
+      "",
+    ),
   ),
   mutationShownBy(
     idle("an idle coordinator"),

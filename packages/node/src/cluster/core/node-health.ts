@@ -46,7 +46,9 @@ export function buildNodeHealth(
     onReadFault: (detail) => onEvent({ type: "fault", doing: "reading from the disk", detail }),
   });
   const slownessMs = (): number => slowness.slownessMs;
-  const loadMeter = new LoadMeter(firstStart.nodeId, clock, timers);
+  const loadMeter = new LoadMeter(firstStart.nodeId, clock, timers, (monotonicMs) =>
+    store.questionWaitMs(monotonicMs),
+  );
   store.followWork(clock, {
     began: (kind, monotonicMs) => {
       if (kind !== "question") peers.lateness.ownWorkBegan(monotonicMs);

@@ -6,6 +6,8 @@ import type { Busy } from "../peers/peer-load.ts";
 export const LOOP_TARGET_MS = 5;
 /** The same for the answer of a shard, beyond its syncs. A read of cold pages takes some milliseconds by itself. */
 const SHARD_TARGET_MS = 20;
+/** A question without an answer after this time may hang at a disk. That is no load. */
+const HANGS_MS = 1_000;
 /** The event loop is timed once in so many calls, so that a quiet node sets few timers. */
 const SAMPLE_CALLS = 16;
 
@@ -45,16 +47,24 @@ export class LoadMeter {
   readonly #self: NodeId;
   readonly #clock: Clock;
   readonly #timers: Timers;
+  readonly #questionWaitMs: (monotonicMs: number) => number;
   readonly #loop = new StandingDelay(LOOP_TARGET_MS);
   readonly #shards = new StandingDelay(SHARD_TARGET_MS);
   #calls = 0;
   /** When the timer that times the event loop is due. Infinite without one. */
   #dueMs = Number.POSITIVE_INFINITY;
 
-  constructor(self: NodeId, clock: Clock, timers: Timers) {
+  /** `questionWaitMs`: how long a range or a scan has waited for its shard so far. */
+  constructor(
+    self: NodeId,
+    clock: Clock,
+    timers: Timers,
+    questionWaitMs: (monotonicMs: number) => number,
+  ) {
     this.#self = self;
     this.#clock = clock;
     this.#timers = timers;
+    this.#questionWaitMs = questionWaitMs;
   }
 
   /** Undefined if no queue of this node stands. A busy event loop also delays the answers of the shards. */
@@ -62,6 +72,9 @@ export class LoadMeter {
     const monotonicMs = this.#clock.monotonicMs();
     const lagMs = monotonicMs - this.#dueMs;
     if (lagMs >= LOOP_TARGET_MS) this.#loop.note(lagMs, monotonicMs);
+    // Behind costly questions, the next answer may be seconds away. The permits must not grow until then.
+    const waitMs = this.#questionWaitMs(monotonicMs);
+    if (waitMs >= SHARD_TARGET_MS && waitMs < HANGS_MS) this.#shards.note(waitMs, monotonicMs);
     const loopMs = this.#loop.at(monotonicMs);
     const queueMs = Math.max(loopMs, this.#shards.at(monotonicMs));
     if (queueMs === 0) return undefined;

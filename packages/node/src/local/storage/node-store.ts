@@ -166,6 +166,11 @@ export class NodeStore {
     this.#follower = new WorkFollower(this.#shards, clock, watch);
   }
 
+  /** How long a recent range or scan has waited for its shard so far. 0 if it has its answer. */
+  questionWaitMs(monotonicMs: number): number {
+    return this.#follower?.questionWaitMs(monotonicMs) ?? 0;
+  }
+
   #askFollowed<K extends QuestionKind>(
     shard: ShardMailbox,
     kind: K,

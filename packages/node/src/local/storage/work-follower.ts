@@ -34,6 +34,7 @@ export class WorkFollower {
   readonly #clock: Pick<Clock, "monotonicMs">;
   readonly #watch: WorkWatch;
   readonly #syncs = new Map<ShardMailbox, Syncs>();
+  #question: Followed | undefined;
 
   constructor(
     shards: readonly ShardMailbox[],
@@ -91,8 +92,14 @@ export class WorkFollower {
 
   question(shard: ShardMailbox, answer: Promise<unknown>): void {
     const work = this.#begin("question", shard);
+    this.#question = work;
     const end = (): void => this.#end(work, this.#answered(work));
     answer.then(end, end);
+  }
+
+  /** How long the question that is followed has waited so far. 0 without one. */
+  questionWaitMs(monotonicMs: number): number {
+    return this.isFollowing.question ? waitMsOf(this.#question!, monotonicMs) : 0;
   }
 
   #begin(kind: WorkKind, shard: ShardMailbox): Followed {
@@ -103,11 +110,10 @@ export class WorkFollower {
     return { kind, syncs, beganMs, syncedMs: syncedMsAt(syncs, beganMs) };
   }
 
-  /** A shard answers only between its syncs, and a wait for those is no load. Returns the time. */
-  #answered({ syncs, beganMs, syncedMs }: Followed): number {
+  /** Returns the time. */
+  #answered(work: Followed): number {
     const monotonicMs = this.#clock.monotonicMs();
-    const inSyncsMs = syncedMsAt(syncs, monotonicMs) - syncedMs;
-    this.#watch.answered(monotonicMs - beganMs - inSyncsMs, monotonicMs);
+    this.#watch.answered(waitMsOf(work, monotonicMs), monotonicMs);
     return monotonicMs;
   }
 
@@ -115,6 +121,11 @@ export class WorkFollower {
     this.isFollowing[kind] = false;
     this.#watch.ended(kind, beganMs, monotonicMs);
   }
+}
+
+/** A shard answers only between its syncs, and a wait for those is no load. */
+function waitMsOf({ syncs, beganMs, syncedMs }: Followed, monotonicMs: number): number {
+  return monotonicMs - beganMs - (syncedMsAt(syncs, monotonicMs) - syncedMs);
 }
 
 function syncedMsAt({ running, sinceMs, endedMs }: Syncs, monotonicMs: number): number {

@@ -13,6 +13,7 @@ import { requestLevelOf } from "../local/observation/answered-request.ts";
 import type { RequestObservers } from "../local/observation/request-span.ts";
 import type { TrafficCounter } from "../local/observation/traffic-counter.ts";
 import { type Failure, failure, isFailure } from "../local/wire/failure.ts";
+import { PAGE_ENTRIES } from "../local/wire/range.ts";
 import { keyOf } from "../local/wire/request-key.ts";
 import {
   type AnswerOf,
@@ -86,6 +87,8 @@ export class RequestPath {
     const keySlot = keySlotOf(message.bucket, key, group);
     const contentBytes = operation.bytes?.(message) ?? this.answerSizes.expected(keySlot);
     const bytes = key.length + (group?.length ?? 0) + contentBytes;
+    const isRange = kind === "getRange";
+    const permitsNow = isRange ? this.#permitsOfPage(keySlot) : undefined;
     const gate = this.gateFor(message);
     const level =
       "level" in message
@@ -98,7 +101,7 @@ export class RequestPath {
     /** 5. Gives back the permits, tells metrics and traces, and answers the caller. */
     const finish = (answer: AnswerOf<Kind> | Failure): void => {
       const monotonicMs = clock.monotonicMs();
-      if (!operation.writes) this.answerSizes.note(keySlot, answer);
+      if (!operation.writes) this.answerSizes.note(keySlot, answer, monotonicMs);
       observed?.end(answer, monotonicMs);
       call.answer(answer);
       gate.leave(request, !isFailure(answer), monotonicMs);
@@ -112,8 +115,10 @@ export class RequestPath {
       bucketName: message.bucket,
       keySlot,
       bytes,
-      permits: permitsFor(kind === "getRange" ? this.answerSizes.expectedRows(keySlot) : 0, bytes),
-      isBatched: kind === "update" || linearizableBuckets.get(message.bucket) !== undefined,
+      permits: permitsNow?.() ?? permitsFor(0, bytes),
+      permitsNow,
+      isBatched:
+        kind === "update" || (!isRange && linearizableBuckets.get(message.bucket) !== undefined),
       origin: forwarded === undefined ? call.origin : FORWARDED,
       held: 0,
       beganMs: arrivedMs,
@@ -142,8 +147,17 @@ export class RequestPath {
     else request.begin();
   }
 
+  #permitsOfPage(keySlot: number): () => number {
+    const sizes = this.answerSizes;
+    return () => permitsFor(sizes.expectedRows(keySlot), sizes.expected(keySlot));
+  }
+
   /** 2. Checks its fields, and 3. finds its bucket and its row. That waits only if the bucket is not known here. */
   #begin<Kind extends RequestKind>(request: KeyRequest<Kind>): void {
+    if (request.kind === "getRange") {
+      const { limit = PAGE_ENTRIES.usual } = request.message as RequestOf<"getRange">;
+      this.answerSizes.beginPage(request.keySlot!, limit, request.beganMs);
+    }
     try {
       const node = { isForwarded: request.forwarded !== undefined };
       const why = whyInvalidRequest(KEY_OPERATIONS[request.kind], request.message, node);

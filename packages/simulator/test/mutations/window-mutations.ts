@@ -114,6 +114,31 @@ export const WINDOW_MUTATIONS: readonly Mutation[] = [
     "this.#isTurnFull ? this.#endedPermits : 0",
     "0",
   ),
+  ofGate(
+    "overload-gate.test.ts",
+    "known to need when it begins",
+    "a page that has waited holds the permits of its arrival",
+    "next.ticket.permitsNow?.()",
+    "undefined",
+  ),
+  mutationShownBy(
+    {
+      folder: "packages/node/src/cluster/overload",
+      file: "load-meter.test.ts",
+      title: "before it answers a question",
+    },
+    "windows: a shard is not busy until it answers",
+    editOfFile("packages/node/src/cluster/overload/load-meter.ts", "waitMs < HANGS_MS", "false"),
+  ),
+  mutationShownBy(
+    {
+      folder: "packages/node/src/linearizable",
+      file: "page-reads.test.ts",
+      title: "began before it",
+    },
+    "windows: a page shares a read that began before it",
+    editOfFile("packages/node/src/linearizable/page-reads.ts", "shared.afterPage >= page", "true"),
+  ),
   mutationShownBy(
     peak("less than its share"),
     "windows: a quiet bucket gets the credits of a busy one",

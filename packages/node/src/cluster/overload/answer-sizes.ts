@@ -6,6 +6,10 @@ import { KEY_SLOTS } from "./key-slot.ts";
 const ANSWERS = 16;
 /** From this size on, a key is counted by itself. So a hot large key does not make the gets of others look large. */
 const LARGE_BYTES = 32 * 1024;
+/** For this time, a page tells the size of its group. */
+const KNOWN_MS = 10_000;
+/** Cheap pages halve the expected rows of their group in this time. The last pages of many counts come in a row. */
+const HALF_LIFE_MS = 500;
 
 /**
  * How large the answers to gets are at present. Nobody knows it before a key is read. So the gate counts what the last
@@ -14,11 +18,18 @@ const LARGE_BYTES = 32 * 1024;
 export class AnswerSizes {
   #bytes = 0;
   readonly #largeBytes = new Uint32Array(KEY_SLOTS);
-  readonly #rows = new Uint32Array(KEY_SLOTS);
+  readonly #rows = new Float32Array(KEY_SLOTS);
+  readonly #answeredMs = new Float64Array(KEY_SLOTS).fill(Number.NEGATIVE_INFINITY);
+  readonly #guessedRows = new Uint32Array(KEY_SLOTS);
 
   /** The rows that the next page of a group will pass over. */
   expectedRows(keySlot: number): number {
-    return this.#rows[keySlot]!;
+    return Math.max(this.#rows[keySlot]!, this.#guessedRows[keySlot]!);
+  }
+
+  /** If the size of the group is unknown, its further pages count as full until one is answered. */
+  beginPage(keySlot: number, limit: number, monotonicMs: number): void {
+    if (monotonicMs - this.#answeredMs[keySlot]! >= KNOWN_MS) this.#guessedRows[keySlot] = limit;
   }
 
   expected(keySlot: number): number {
@@ -26,7 +37,11 @@ export class AnswerSizes {
   }
 
   /** Notes the size of an answer if it has values, and returns it. */
-  note<T extends { readonly $typeName: string }>(keySlot: number, answer: T): T {
+  note<T extends { readonly $typeName: string }>(
+    keySlot: number,
+    answer: T,
+    monotonicMs: number,
+  ): T {
     if ("siblings" in answer) {
       const { siblings } = answer as unknown as GetResponse;
       const bytes = siblings.reduce((sum, { value }) => sum + value.length, 0);
@@ -35,8 +50,10 @@ export class AnswerSizes {
     } else if ("entries" in answer) {
       const page = answer as unknown as GetRangeResponse;
       this.#largeBytes[keySlot] = weighPage(page);
-      // One cheap page does not hide the costly ones of its group.
-      this.#rows[keySlot] = Math.max(page.lookedAt ?? 0, this.expectedRows(keySlot) / 2);
+      const kept = 2 ** ((this.#answeredMs[keySlot]! - monotonicMs) / HALF_LIFE_MS);
+      this.#rows[keySlot] = Math.max(page.lookedAt ?? 0, kept * this.#rows[keySlot]!);
+      this.#guessedRows[keySlot] = 0;
+      this.#answeredMs[keySlot] = monotonicMs;
     }
     return answer;
   }

@@ -341,3 +341,13 @@ test("a client whose requests fill whole turns gets credits for two turns", asyn
   expect(gate.creditsOf("pages")).toBeGreaterThan(30);
   expect(gate.creditsOf("pages")).toBeLessThan(64);
 });
+
+test("a request that waits takes the permits that its work is known to need when it begins", async () => {
+  const f = new Fixture();
+  let permits = 1;
+  f.hold(200, 0, { permitsNow: () => permits });
+  expect(f.begun.splice(0)).toHaveLength(64);
+  permits = 32;
+  await f.end(64);
+  expect(f.begun).toHaveLength(2);
+});

@@ -51,6 +51,8 @@ export interface RequestCost {
   readonly keySlot?: number;
   /** Its work, in small requests: see `permitsFor`. */
   readonly permits: number;
+  /** The same at a later time. While a page waits, earlier pages of its group show how much work it is. */
+  readonly permitsNow?: (() => number) | undefined;
   /** Undefined for a request that the node makes itself, such as the read of a watch. */
   readonly origin?: Origin | undefined;
   /** Its key serves a backlog of such requests in batches. */
@@ -293,7 +295,9 @@ export class OverloadGate {
       if (wasHeld && next.deadlineMs - monotonicMs < neededMs(this.#tookMs)) this.#shed(next);
       else {
         this.#endWait(next, wasHeld);
-        this.#begin(next.ticket, next.permits, monotonicMs);
+        const now = next.ticket.permitsNow?.();
+        const permits = now === undefined ? next.permits : Permits.heldFor(now, false);
+        this.#begin(next.ticket, permits, monotonicMs);
       }
     }
     this.#isDraining = false;

@@ -46,7 +46,7 @@ import { refusalToWire } from "../local/wire/refusal.ts";
 import { receiptToWire } from "../local/wire/write-response.ts";
 import type { LinearizableBuckets } from "./linearizable-buckets.ts";
 import { entryOf, failureOf } from "./linearizable-messages.ts";
-import { type PageReader, PageReads } from "./page-reads.ts";
+import { type OpenKeyReader, PageReads } from "./page-reads.ts";
 
 export interface LinearizableRangesParts
   extends CoreWith<"peers" | "ringGossip" | "store" | "clockCheck"> {
@@ -218,7 +218,7 @@ export class LinearizableRanges {
     { keys, bound, lookedAt, receipt }: Page,
     { limit = PAGE_ENTRIES.usual, keysOnly, countOnly }: GetRangeRequest,
     { rowKey: first, n }: LinearizableKey,
-    reader: PageReader,
+    reader: OpenKeyReader,
     deadlineMs: number,
   ): Promise<GetRangeResponse | Failure> {
     const { intents, clockCheck } = this.#parts;

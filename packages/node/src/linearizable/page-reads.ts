@@ -10,7 +10,7 @@ interface SharedRead {
 }
 
 /** The reads of one page. */
-export interface PageReader {
+export interface OpenKeyReader {
   read(key: LinearizableKey): Promise<VisibleRead>;
   end(): void;
 }
@@ -31,7 +31,7 @@ export class PageReads {
   }
 
   /** To be called before the page asks any replica. */
-  begin(deadlineMs: number): PageReader {
+  begin(deadlineMs: number): OpenKeyReader {
     const page = ++this.#pages;
     const own = new Map<string, SharedRead>();
     return {

@@ -295,8 +295,8 @@ export class OverloadGate {
       if (wasHeld && next.deadlineMs - monotonicMs < neededMs(this.#tookMs)) this.#shed(next);
       else {
         this.#endWait(next, wasHeld);
-        const now = next.ticket.permitsNow?.();
-        const permits = now === undefined ? next.permits : Permits.heldFor(now, false);
+        const work = next.ticket.permitsNow?.();
+        const permits = work === undefined ? next.permits : Permits.heldFor(work, false);
         this.#begin(next.ticket, permits, monotonicMs);
       }
     }

@@ -117,7 +117,8 @@ function slowFiles(folder: string): string[] {
 }
 
 interface TierOptions {
-  tags: { name: string; skip: boolean }[];
+  tags: { name: string }[];
+  tagsFilter?: string[];
   include?: string[];
   exclude?: string[];
   passWithNoTests?: boolean;
@@ -126,11 +127,13 @@ interface TierOptions {
 /** Options of vitest for the suite in `directory` and the tier in COTERIE_TIER. Without a tier, all tests run. */
 export function filesOfTier(directory: string): TierOptions {
   const tier = process.env["COTERIE_TIER"];
-  const tags = [{ name: "long", skip: tier !== undefined }];
+  const tags = [{ name: "long" }];
   if (tier === undefined) return { tags };
+  // The option `skip` of a tag would not do, because `test.runIf` overrides it.
+  const short = { tags, tagsFilter: ["!long"] };
   const folder = relative(root, directory);
   const [usualTier, exceptions] =
     folder === "test" ? ["full", QUICK] : ["quick", slowFiles(folder)];
-  if (tier === usualTier) return { tags, exclude: [...configDefaults.exclude, ...exceptions] };
-  return { tags, include: exceptions, passWithNoTests: true };
+  if (tier === usualTier) return { ...short, exclude: [...configDefaults.exclude, ...exceptions] };
+  return { ...short, include: exceptions, passWithNoTests: true };
 }

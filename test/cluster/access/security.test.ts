@@ -16,6 +16,11 @@ let plain: Store;
 let load: Load;
 beforeAll(async () => {
   cluster = await RealCluster.start();
+  // Before the load: the first of these commands block this process, on a busy machine for longer than a call may take.
+  await make("ca --cluster-name shop");
+  await make("node n1 n2 n3");
+  await make("client admin --admin");
+  await make("client till");
   plain = await connect(cluster.addresses, { timeoutMs: 15_000 });
   load = startLoad({ via: plain, bucket: "carts", pace: { perSecond: 50 } });
 });
@@ -66,10 +71,6 @@ async function refusal(options: ConnectOptions, bucket = "carts"): Promise<strin
 }
 
 test("a running cluster changes over to TLS by restarts of single nodes, and no call fails", async () => {
-  await make("ca --cluster-name shop");
-  await make("node n1 n2 n3");
-  await make("client admin --admin");
-  await make("client till");
   cluster.certificates = certs();
   cluster.options = ["--tls-optional"];
   await roll();

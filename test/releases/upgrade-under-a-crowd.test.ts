@@ -1,3 +1,4 @@
+// @module-tag long
 import { connect, type Store } from "@coterie/client";
 import { expect, test } from "vitest";
 import { program } from "../support/coterie-process.ts";

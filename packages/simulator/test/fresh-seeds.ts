@@ -68,6 +68,11 @@ function optionsOf(seed: number): SimulationOptions {
   return { seed, nodes: 5, operations: 300, faults: FAULT_KINDS, ...features };
 }
 
+/** One disaster alone can take minutes. */
+export function takesLong(seed: number): boolean {
+  return optionsOf(seed).disasters === true;
+}
+
 function commandOf({ seed, nodes, operations, faults, ...features }: SimulationOptions): string {
   const flags = Object.keys(features).map(
     (name) => `--${name.replace(/[A-Z]/g, "-$&").toLowerCase()}`,
@@ -95,7 +100,6 @@ export async function expectNoViolation(seed: number): Promise<void> {
 export async function expectNoViolationFor(seconds: number, first: number): Promise<void> {
   const endMs = performance.now() + seconds * 1_000;
   for (let seed = first; performance.now() < endMs; seed++) {
-    // One disaster alone can take minutes.
-    if (!optionsOf(seed).disasters) await expectNoViolation(seed);
+    if (!takesLong(seed)) await expectNoViolation(seed);
   }
 }

@@ -8,7 +8,13 @@ import { playForgetting } from "../src/clients/backup/forgetting.ts";
 import { FAULT_KINDS } from "../src/faults/fault.ts";
 import { Scenario } from "../src/scenario/scenario.ts";
 import { simulate } from "../src/simulation.ts";
-import { expectNoViolation, expectNoViolationFor, FEATURES, FIRST } from "./fresh-seeds.ts";
+import {
+  expectNoViolation,
+  expectNoViolationFor,
+  FEATURES,
+  FIRST,
+  takesLong,
+} from "./fresh-seeds.ts";
 import {
   drawDiskLoss,
   drawMajorityLoss,
@@ -16,10 +22,10 @@ import {
   loseMajority,
 } from "./scenarios/ring/recovery-drill.ts";
 
-it.each(FEATURES.map((_, i) => FIRST + i))(
-  "each set of features keeps what is promised, fresh seed %i",
-  expectNoViolation,
-);
+for (let seed = FIRST; seed < FIRST + FEATURES.length; seed++) {
+  const name = `each set of features keeps what is promised, fresh seed ${seed}`;
+  it(name, { tags: takesLong(seed) ? ["long"] : [] }, () => expectNoViolation(seed));
+}
 
 it("further fresh seeds keep what is promised", { tags: "long", timeout: 300_000 }, async () => {
   await expectNoViolationFor(45, FIRST + FEATURES.length);

@@ -23,6 +23,8 @@ export default defineConfig({
     // Clusters of real processes often wait for one another and for their timers, so a file needs half a core on
     // average. With more files at a time, nodes get so little CPU that their calls to one another time out.
     maxWorkers: 3,
+    // The same holds for the clusters of one file.
+    maxConcurrency: 3,
     // Loading the command line takes a second of CPU, and once for each worker is enough.
     isolate: false,
     // Limits tests that never end. It must be long enough for a busy machine.

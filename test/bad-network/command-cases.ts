@@ -399,7 +399,7 @@ export const COMMAND_CASES: Readonly<Record<string, CommandCase>> = {
   },
   bench: (trial) => {
     const load = `--bucket ${trial.name} --records 12 --seconds 1 --warmup 0 --rate 20 --json`;
-    const bench = cli(trial, `bench ${load}`, (out) =>
+    const bench = cli(trial, `bench ${load} --timeout-ms ${trial.way.timeoutMs}`, (out) =>
       assert(trial.way.isLossy || JSON.parse(out).errors === 0, out),
     );
     return trial.completes(

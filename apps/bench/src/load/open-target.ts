@@ -15,7 +15,13 @@ export async function openTarget(
   const { addresses, callsMax, bucket, tls } = plan;
   // The calls of the load name their own deadline. A short one must not end the run while it connects.
   const timeoutMs = Math.max(plan.timeoutMs, PLAN_DEFAULTS.timeoutMs);
-  const store = await connect(addresses, { tls, timeoutMs, callsMax, name: "coterie-bench" });
+  const store = await connect(addresses, {
+    tls,
+    timeoutMs,
+    connectTimeoutMs: timeoutMs,
+    callsMax,
+    name: "coterie-bench",
+  });
   try {
     const there = (await store.buckets()).find(({ name }) => name === bucket);
     const { mode } = plan;

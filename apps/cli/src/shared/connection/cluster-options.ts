@@ -17,6 +17,7 @@ export type ClusterAccess = OptionsOf<typeof addAccessOptions>;
 export type ClusterOptions = OptionsOf<typeof addClusterOptions>;
 
 export const DEFAULT_CLUSTER = "127.0.0.1:7400";
+const TIMEOUT_MS = 5_000;
 const TIMEOUT_HELP = "deadline of the whole command in milliseconds";
 
 /** The options for `ClusterAccess`. */
@@ -75,8 +76,9 @@ export function certificateOf({
 }
 
 export const addClusterOptions = sharedOptions(
-  (command: Command, timeoutMs: number = 5_000, timeoutHelp: string = TIMEOUT_HELP) =>
+  (command: Command, timeoutMs: number = TIMEOUT_MS, timeoutHelp: string = TIMEOUT_HELP) =>
     addAccessOptions(command)
+      .hook("preAction", (_, used) => notePatience(used))
       .addOption(
         new Option("--timeout-ms <ms>", timeoutHelp)
           .argParser(wholeNumber(1, 3_600_000))
@@ -85,6 +87,18 @@ export const addClusterOptions = sharedOptions(
       )
       .option("--json", "print the result, or the error, as one line of JSON"),
 );
+
+/** Set if the user has named a timeout above the usual one. */
+export interface Patience {
+  readonly patienceMs?: number;
+}
+
+/** A long default does not count. With it, a wrong address would take as long to be reported. */
+function notePatience(command: CommandUnknownOpts): void {
+  const timeoutMs = Number(command.getOptionValue("timeoutMs"));
+  if (command.getOptionValueSource("timeoutMs") !== "default" && timeoutMs > TIMEOUT_MS)
+    command.setOptionValue("patienceMs", timeoutMs);
+}
 
 /** A parser for commander. */
 export function wholeNumber(min: number, max: number): (text: string) => number {

@@ -11,7 +11,12 @@ import { CliError } from "../../cli-error.ts";
 import { withBookmarkFile } from "./bookmark-file.ts";
 import { cliErrorOf } from "./client-error.ts";
 import { clusterAddresses } from "./cluster-address.ts";
-import { type ClusterAccess, type ClusterOptions, certificateOf } from "./cluster-options.ts";
+import {
+  type ClusterAccess,
+  type ClusterOptions,
+  certificateOf,
+  type Patience,
+} from "./cluster-options.ts";
 import { type ConsistencyOptions, levelOf } from "./consistency-options.ts";
 import { inGroup } from "./group-option.ts";
 
@@ -19,14 +24,16 @@ const SILENCE_MS = 4_000;
 
 /** Connects to the cluster for one command. Throws `CliError`, also if `use` throws a `CoterieError`. */
 export async function withStore<T>(
-  access: ClusterAccess,
+  access: ClusterAccess & Patience,
   use: (store: Store) => Promise<T>,
   options: ConnectOptions = {},
 ): Promise<T> {
+  const { patienceMs } = access;
   try {
     await using store = await connect(clusterAddresses(access.cluster), {
       name: "coterie",
       tls: certificateOf(access),
+      ...(patienceMs && { timeoutMs: patienceMs, connectTimeoutMs: patienceMs }),
       ...options,
     });
     return await use(store);

@@ -3,8 +3,8 @@ import { expect, onTestFinished, test } from "vitest";
 import { PATIENCE_MS } from "../../support/eventually.ts";
 import { RealCluster } from "../../support/real-cluster.ts";
 
-/** Longer than the SDK waits for a first answer by default. */
-const SILENT_MS = 7_000;
+/** Longer than a command needs to load, plus the time that the SDK waits for a first answer by default. */
+const SILENT_MS = 12_000;
 
 test("commands wait for their first answer as long as --timeout-ms says", async () => {
   const cluster = await RealCluster.start(1);

@@ -56,6 +56,11 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
     if (nowMs > 0 && (dateMs >= nowMs + 1 || dateMs <= nowMs - LATE_MS)) made.wallMs = nowMs;
     return made;
   };
+  /** A node that does not serve names that cause instead, because it lasts longer and may need an operator. */
+  const refuseForNow = (id: number, why: string): ClientReply => {
+    const detail = `node ${cluster.self} ${why}: nothing was done`;
+    return reply(id, "error", parts.readiness.refusal ?? failure(Error_Code.UNAVAILABLE, detail));
+  };
   return new SessionServer<ServerHello, ClientCall, ClientReply, ClientHello>({
     clock,
     timers,
@@ -74,15 +79,12 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
         return reply(id, kind, value);
       }
       if (kind === "probe") return peers.lateness.untilServing().then(() => reply(id, kind, value));
-      if (hasChoice && peers.lateness.isCutOff) {
-        const detail = `node ${cluster.self} hears none of its peers at present: nothing was done`;
-        return reply(id, "error", failure(Error_Code.UNAVAILABLE, detail));
-      }
-      // Released SDKs send some writes without a date, and may have had them carried out elsewhere meanwhile.
-      if (isUndated(body) && parts.slowness.hasJustWoken) {
-        const detail = `node ${cluster.self} has stood still, and cannot tell how old this write is: nothing was done`;
-        return reply(id, "error", failure(Error_Code.UNAVAILABLE, detail));
-      }
+      if (hasChoice && peers.lateness.isCutOff)
+        return refuseForNow(id, "hears none of its peers at present");
+      // Released SDKs send some writes without a date, and so do all that no node has told the time yet. Such a write
+      // may have been carried out elsewhere meanwhile.
+      if (isUndated(body) && parts.slowness.hasJustWoken)
+        return refuseForNow(id, "has stood still, and cannot tell how old this write is");
       // The call may have waited for its turn on the stream. A request without a deadline gets the node's default.
       const isLimited = timeoutMs > 0 && "timeoutMs" in value && value.timeoutMs > 0;
       const leftMs = isLimited ? timeoutMs : undefined;

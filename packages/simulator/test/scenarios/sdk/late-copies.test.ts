@@ -1,7 +1,7 @@
 // A write that has succeeded does not take effect again, however late one of its copies is carried out.
 import { register } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
-import { ClientCallSchema, create, Encoding } from "@coterie/wire";
+import { ClientCallSchema, create, Encoding, Error_Code } from "@coterie/wire";
 import { afterEach, expect, test } from "vitest";
 import { ClientLinks } from "../../../src/clients/client-links.ts";
 import { SdkProcess, type SdkProcessOptions } from "../../../src/clients/sdk-process.ts";
@@ -191,6 +191,25 @@ test("a node that has stood still refuses the write of a released SDK that has n
   expect(await until(other.get("k", { level: "all" }))).toMatchObject({ value: "later" });
   await scenario.run(300);
   expect(await until(send())).toMatchObject({ reply: { body: { case: "put" } } });
+});
+
+test("a node that does not serve yet says why, also when it has just stood still", async () => {
+  await begin();
+  scenario.crash("n3");
+  for (const id of ["n1", "n2"]) scenario.machine(id).pause();
+  const machine = scenario.machine("n3");
+  void machine.start();
+  // The node has given up its greetings, and waits for its first sessions with the silent owners.
+  await scenario.run(1_500);
+  const { connected, send } = sendPut("n3", {});
+  await until(connected);
+  const usual = await until(send());
+  machine.pause();
+  const late = send();
+  await scenario.run(400);
+  machine.resume();
+  const body = { value: { code: Error_Code.NOT_READY, message: "this node is starting" } };
+  expect([usual, await until(late)]).toMatchObject([{ reply: { body } }, { reply: { body } }]);
 });
 
 test("a late copy loses although its client has read a value whose timestamp is above its own date", async () => {

@@ -1,4 +1,4 @@
-# The image of Coterie. In a clone: docker build -t coterie:0.10.0 .
+# The image of Coterie. In a clone: docker build -t coterie:0.11.0 .
 #
 # Behind a mirror, name it: --build-arg NODE_IMAGE=… for the base image, and --build-arg npm_config_registry=… for npm.
 ARG NODE_IMAGE=node:26-bookworm-slim

@@ -9,7 +9,7 @@
 name: coterie
 
 x-node: &node
-  image: coterie:0.10.0
+  image: coterie:0.11.0
   restart: unless-stopped
   # A node finishes its requests before it stops.
   stop_grace_period: 30s

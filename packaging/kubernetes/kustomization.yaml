@@ -16,4 +16,4 @@ resources:
 images:
   - name: coterie
     newName: coterie # the image that you have built and pushed
-    newTag: 0.10.0
+    newTag: 0.11.0

@@ -11,7 +11,7 @@ import { Teams } from "../support/teams.ts";
 import { fixture, fixturePath, LAST_RELEASE } from "./releases.ts";
 
 /** The buckets that the program of the last release uses. */
-const BUCKETS = "accounts,seats,notes,titles,polls,baskets,locks";
+const BUCKETS = "accounts,saas,notes,titles,orders";
 /** The flags of `user set`. */
 const PERMISSIONS = `--read ${BUCKETS} --write ${BUCKETS}`;
 

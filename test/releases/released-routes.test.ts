@@ -88,10 +88,8 @@ test("every route of the last release has its parameters, headers and fields, an
   expect(released.offers).toContain(
     "GET /v1/buckets/{bucket}/keys 200 application/json .entries[].key",
   );
-  // Siblings have the status 409 now, as the changelog says.
-  const isReplaced = (offer: string) => /^GET \S+ 300\b/.test(offer);
   const lost = [...released.offers].filter((offer) => !present.offers.has(offer));
-  expect(lost.filter((offer) => !isReplaced(offer))).toEqual([]);
+  expect(lost).toEqual([]);
   const added = [...present.demands].filter(
     ([demand, whole]) => released.offers.has(whole) && !released.demands.has(demand),
   );

@@ -12,6 +12,7 @@ export const RELEASES = [
   { commit: "8a2ee48e", featureLevel: 7 },
   { commit: "2ed8f48e", featureLevel: 8 },
   { commit: "fe0d8e5f", featureLevel: 9 },
+  { commit: "055f08c8", featureLevel: 10 },
 ] as const;
 
 export const COMMITS: readonly string[] = RELEASES.map(({ commit }) => commit);

@@ -83,6 +83,7 @@ const EXPORTED_RECORDS: Readonly<Record<string, number>> = {
   "8a2ee48e": 200,
   "2ed8f48e": 99,
   fe0d8e5f: 99,
+  "055f08c8": 612,
 };
 
 // The first release had no backup of a whole cluster.

@@ -16,7 +16,6 @@ export function environment() {
     ...process.env,
     TURBO_TELEMETRY_DISABLED: "1",
     TURBO_NO_UPDATE_NOTIFIER: "1",
-    COTERIE_RELEASE: lastRelease(),
     // turbo's cache depends on this, because it does not know the version of Node by itself.
     COTERIE_NODE: `${process.version}-${process.platform}-${process.arch}`,
   };
@@ -70,14 +69,4 @@ function isPinnedPnpm(program, env) {
     encoding: "utf8",
   });
   return status === 0 && stdout.trim() === pinnedPnpm;
-}
-
-/** The tag of the last release, with which proto/ must stay compatible. Empty if there is none. */
-function lastRelease() {
-  const described = spawnSync("git", ["describe", "--tags", "--abbrev=0", "--match", "v*"], {
-    cwd: root,
-    encoding: "utf8",
-    stdio: ["ignore", "pipe", "ignore"],
-  });
-  return described.status === 0 ? described.stdout.trim() : "";
 }

@@ -27,7 +27,7 @@ const NEEDED = [
   ),
   "packages/simulator/test/test-flags.ts",
   "proto",
-  "test/releases/fe0d8e5f/proto.binpb",
+  "test/releases/055f08c8/proto.binpb",
 ];
 
 let copy = "";

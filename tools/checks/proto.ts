@@ -1,13 +1,11 @@
-// Checks the wire contract in proto/. It must be linted and formatted. It must be compatible with the last tag, and
-// with the last release, whose image is in test/releases (`buf build proto -o proto.binpb`). (Generated code cannot be
-// stale, because it is not committed, and every build of packages/wire creates it.)
+// Checks the wire contract in proto/. It must be linted, formatted, and compatible with the last release. The image of
+// that release (`buf build proto -o proto.binpb`) lacks what only earlier SDKs sent, because that may go. Generated
+// code cannot be stale, because it is not committed, and every build of packages/wire creates it.
 import { spawnSync } from "node:child_process";
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../workspace.ts";
 
 const at = process.argv[2] ?? root;
-const release = process.env["COTERIE_RELEASE"] ?? "";
 
 function buf(...args: string[]): boolean {
   const { status } = spawnSync(join(root, "node_modules/.bin/buf"), args, {
@@ -18,14 +16,12 @@ function buf(...args: string[]): boolean {
   return status === 0;
 }
 
-const image = "test/releases/fe0d8e5f/proto.binpb";
-const tagged =
-  release !== "" && existsSync(join(at, ".git")) ? [`.git#tag=${release},subdir=proto`] : [];
+const image = "test/releases/055f08c8/proto.binpb";
 
 const results = [
   buf("lint", "proto"),
   buf("format", "--diff", "--exit-code", "proto"),
-  ...[image, ...tagged].map((earlier) => buf("breaking", "proto", "--against", earlier)),
+  buf("breaking", "proto", "--against", image),
 ];
 if (results.includes(false)) process.exit(1);
-console.log(`proto/ is linted, formatted, and compatible with ${[image, ...tagged].join(", ")}`);
+console.log(`proto/ is linted, formatted, and compatible with ${image}`);

@@ -107,7 +107,7 @@ test.concurrent("a cluster of the last release is replaced node by node, rolled 
     });
     const load = CheckedLoad.begin([present, earlier], ["strict", "sloppy"]);
     await load.addTransactions();
-    // The release gives these values no entries. Each build writes some.
+    // Each build keeps the entries that the other one has written.
     const indexes = { byItem: ["items.sku", "items.n"] } as const;
     const orders = present.bucket("orders", { mode: "lww", indexes });
     let ordered = 0;

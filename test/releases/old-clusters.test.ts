@@ -5,6 +5,7 @@
 import { rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { create } from "@bufbuild/protobuf";
+import { connect } from "@coterie/client";
 import { LEVEL_OF, LOWEST_RUNNING_LEVEL } from "@coterie/core";
 import { FEATURE_LEVEL } from "@coterie/shard-engine";
 import { adminClient, GrpcDialer } from "@coterie/transport-grpc";
@@ -22,8 +23,8 @@ import {
   unpackCluster,
 } from "./stored-clusters.ts";
 
-const WAITS = "serves when a majority of the owners has agreed to raise the feature level to 9";
-const STEPS = "Stop all nodes, install 0.10.0 on each, and start them again";
+const WAITS = "serves when a majority of the owners has agreed to raise the feature level to 10";
+const STEPS = "Stop all nodes, install 0.11.0 on each, and start them again";
 const OBJECTIONS_MS = 60_000;
 
 function ofLevel(level: number): StoredCluster {
@@ -140,7 +141,7 @@ for (const stored of STORED_CLUSTERS) {
       await run(cluster, "ring status");
       if (isOld) {
         const advice = new RegExp(
-          `${WAITS}: start ${lost[0]}.* with release 0.10.0.*coterie ring status`,
+          `${WAITS}: start ${lost[0]}.* with release 0.11.0.*coterie ring status`,
         );
         await eventually(async () => expect(await run(cluster, "status")).toMatch(advice));
         const put = await cluster.run([
@@ -170,7 +171,7 @@ for (const stored of STORED_CLUSTERS) {
   );
 }
 
-/** Lets the last release run on older data. It leaves the feature level as it is. */
+/** Lets the last release run on the data of the one before it. It leaves the feature level as it is. */
 async function underLastRelease(
   stored: StoredCluster,
   context: TestContext,
@@ -189,6 +190,13 @@ async function underLastRelease(
 test.concurrent("one upgraded node raises a cluster of the last release that was not finalized, and can go back", async (context) => {
   const stored = ofLevel(LOWEST_RUNNING_LEVEL - 1);
   const cluster = await underLastRelease(stored, context);
+  await using store = await connect(cluster.addresses, { timeoutMs: PATIENCE_MS });
+  // At its level, a value with several lists gets no entries.
+  const indexes = { byItem: ["items.sku", "items.n"] } as const;
+  const orders = store.bucket("orders", { mode: "lww", indexes });
+  const teas = async () => (await orders.index("byItem").range({ equals: ["tea", 1] })).entries;
+  await orders.put("1", { items: [{ sku: "tea", n: 1 }] }, { w: 3 });
+  expect(await teas()).toEqual([]);
   for (const build of [program, cluster.programOf("n2")]) {
     await cluster.end("n2");
     cluster.programOf = () => build;
@@ -196,11 +204,12 @@ test.concurrent("one upgraded node raises a cluster of the last release that was
     await cluster.settled();
     expect(await levelOf(cluster)).toBe(LOWEST_RUNNING_LEVEL);
     await expectReads(stored, addressesOf(cluster));
+    await eventually(async () => expect(await teas()).toMatchObject([{ key: "1" }]));
   }
 });
 
 test.concurrent("a join that began at an old feature level ends after the raise", async (context) => {
-  const stored = ofLevel(2);
+  const stored = ofLevel(LOWEST_RUNNING_LEVEL - 1);
   const cluster = await underLastRelease(stored, context, 1);
   await run(cluster, "ring join n4 --throttle 1KB --no-wait");
   await run(cluster, "ring pause");
@@ -217,9 +226,9 @@ test.concurrent("a join that began at an old feature level ends after the raise"
 });
 
 test.concurrent("a node that waits for the raise refuses an older one, and both are told what to do", async (context) => {
-  const cluster = await open(ofLevel(8), context);
+  const cluster = await open(ofLevel(9), context);
   launch(cluster, ["n1"]);
-  const old = { protocolVersion: 1, nodeId: "n2", version: "0.8.0", featureLevel: 8 };
+  const old = { protocolVersion: 1, nodeId: "n2", version: "0.9.0", featureLevel: 9 };
   const hello = create(NodeHelloSchema, { ...old, address: cluster.node("n2").address });
   const dialer = new GrpcDialer(ReplicaService.method.exchange);
   const refusal = await eventually(
@@ -232,19 +241,19 @@ test.concurrent("a node that waits for the raise refuses an older one, and both 
         channel.send({ hello, requests: [] }, () => {});
       }),
   );
-  expect(refusal).toMatch(new RegExp(`node n2 at \\S+ runs release 0.8.0.*${STEPS}`));
+  expect(refusal).toMatch(new RegExp(`node n2 at \\S+ runs release 0.9.0.*${STEPS}`));
   await eventually(() => expect(cluster.log("n1")).toContain(STEPS));
 });
 
 const FIRST = ["n1", "n2", "n3"];
 
 /**
- * Founds a cluster of 0.8.0 with one key. Of its owners, only `FIRST` run. `coterie init` waits until they have their
+ * Founds a cluster of 0.9.0 with one key. Of its owners, only `FIRST` run. `coterie init` waits until they have their
  * votes on the ring. An owner that is stopped before that counts as never started.
  */
 async function foundOld(owners: readonly string[], context: TestContext): Promise<RealCluster> {
   if (withoutRelease !== undefined) context.skip(withoutRelease);
-  const old = await releasedBuild(ofLevel(8).commit);
+  const old = await releasedBuild(ofLevel(9).commit);
   const cluster = await RealCluster.unstarted(owners);
   context.onTestFinished(() => cluster.stop());
   cluster.programOf = () => old.program;
@@ -258,7 +267,7 @@ async function foundOld(owners: readonly string[], context: TestContext): Promis
   return cluster;
 }
 
-test.concurrent("nodes of 0.8.0 are refused by the first upgraded one, which serves when the second is upgraded", {
+test.concurrent("nodes of 0.9.0 are refused by the first upgraded one, which serves when the second is upgraded", {
   tags: "long",
 }, async (context) => {
   const cluster = await foundOld(FIRST, context);
@@ -272,7 +281,7 @@ test.concurrent("nodes of 0.8.0 are refused by the first upgraded one, which ser
   await cluster.end("n2");
   await cluster.restart("n1", "n2");
   expect(await run(cluster, "get carts alice")).toContain("milk");
-  await eventually(() => expect(cluster.log("n3")).toContain("needs release 0.9.0 or newer"));
+  await eventually(() => expect(cluster.log("n3")).toContain("needs release 0.10.0 or newer"));
 });
 
 for (const cure of ["starts", "is removed"])

@@ -115,14 +115,6 @@ describe("listings", () => {
     });
   });
 
-  test.each(["whole", "0-whole"])("a cursor of 0.9.0 for bucket %s is refused", async (name) => {
-    const cursor = Buffer.from(JSON.stringify([name, "YQ==", ""])).toString("base64url");
-    expect((await world.one.send(`GET ${name}/keys?cursor=${cursor}`)).json).toMatchObject({
-      status: 400,
-      detail: expect.stringMatching(/0\.9\.0.*another order.*from the start/),
-    });
-  });
-
   test.each([
     ["keys?group=g&groupPrefix=g", {}, "not both"],
     ["count?group=g&groupPrefix=g", {}, "not both"],

@@ -10,10 +10,11 @@ export const RELEASE_OF_LEVEL = [
   "0.8.0",
   "0.9.0",
   "0.10.0",
+  "0.11.0",
 ] as const;
 
 /** No node serves below this level. A cluster whose data is older raises itself to it at its start. */
-export const LOWEST_RUNNING_LEVEL = 9;
+export const LOWEST_RUNNING_LEVEL = 10;
 
 /**
  * The feature level from which nodes may use each feature. Those up to `LOWEST_RUNNING_LEVEL` are always in force, and
@@ -43,12 +44,6 @@ export const LEVEL_OF = {
   cells: 6,
   indexes: 6,
 
-  /** The first key of a transaction notes that it was refused. */
-  notedRefusals: 10,
-  /** Linearizable keys take increments, and store their last results. */
-  increments: 10,
-  /** Each node that knows this level lists whole buckets. That need not wait until the level is in force. */
-  listings: 10,
   /** A value has entries in an index of which several fields lead into lists. */
   severalLists: 10,
 } as const;

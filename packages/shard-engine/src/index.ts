@@ -102,7 +102,6 @@ export {
   positionOfKey,
   positionsOfGroups,
 } from "./indexes/key-order.ts";
-export { sideOf } from "./indexes/key-walk.ts";
 export {
   cutTerm,
   joined,

@@ -4,8 +4,6 @@
  */
 export const NAME_FAULTS = {
   silent: "DNS has not answered",
-  /** Only nodes before release 0.10.0 report this. */
-  busy: "DNS is busy",
   unknown: "DNS does not know",
 } as const;
 

@@ -22,7 +22,7 @@ interface Store {
 
 interface Definition {
   readonly name: string;
-  /** As of the last read. An SDK before 0.10.0 lacks it. */
+  /** As of the last read. */
   readonly ttlMs?: number | undefined;
 }
 

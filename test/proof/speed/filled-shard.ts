@@ -167,8 +167,7 @@ function fill(
     }),
   });
   commit();
-  // Release 0.9.0 has no key order.
-  if (KEY_ORDERS) shard.stage({ type: "setIndexes", indexes: KEY_ORDERS });
+  shard.stage({ type: "setIndexes", indexes: KEY_ORDERS });
   commit();
   // Once the leaves of the empty partitions are known, they follow each write. No node has to read all rows then.
   while (!shard.stats().counted) shard.scrub(BATCH_ROWS);

@@ -34,7 +34,7 @@ const WORDS: { readonly [Type in keyof Notes]: (note: Notes[Type]) => Sentences 
       : [];
   },
   otherHome: ({ bucket, home }) =>
-    `bucket "${bucket}" gets the home ${home}. For another one, create the bucket before the restore. A program that declares the former home gets a warning, or an error if its SDK is older than 0.9.0`,
+    `bucket "${bucket}" gets the home ${home}. For another one, create the bucket before the restore. A program that declares the former home gets a warning`,
   tooFewOwners({ bucket: { name, r, w }, owners }) {
     const lower = `coterie bucket set ${name} --r ${Math.min(r, owners)} --w ${Math.min(w, owners)}`;
     return `warning: bucket "${name}" has R=${r} and W=${w}, which ${quantityToText(owners, "node")} cannot meet. Requests fail until you add nodes, or run "${lower}"`;

@@ -35,9 +35,6 @@ export const PAGE = {
 
 export const countSchema = z.object({ keys: z.int() }).meta({ id: "Count" });
 
-/** Release 0.9.0 listed a whole bucket in the order of hashes. Its cursors are JSON lists in base64, and never hex. */
-const CURSOR_BY_HASH = /^Wy[IJ]/;
-
 export const listKeys = endpoint({
   id: "list",
   method: "GET",
@@ -55,10 +52,6 @@ export const listKeys = endpoint({
   answers: { 200: { description: "One page.", body: pageSchema } },
   async answer(asked, { buckets, caller, bookmark, lasts, roomForPage }) {
     const { group, r, cursor } = asked;
-    if (CURSOR_BY_HASH.test(cursor ?? ""))
-      throw invalid(
-        "the cursor is from release 0.9.0, which listed a bucket in another order, so keys would be skipped: list from the start",
-      );
     if (bookmark !== undefined && group === undefined)
       throw invalid("Coterie-Bookmark needs the parameter group");
     // After a key without a group, a loop passes the empty text.

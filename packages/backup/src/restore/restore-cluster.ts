@@ -235,8 +235,7 @@ function bucketsToSkip(
 /** Throws `BackupError` unless it is certain that the cluster has no data. `existing`: a bucket that was asked for. */
 function checkEmpty({ nodes }: GetStatusResponse, existing: string | undefined): void {
   const owners = nodes.filter(({ owner }) => owner);
-  // Nodes before release 0.10.0 leave linearizable keys out of `rows`.
-  const held = owners.map((node) => Math.max(node.rows, node.linearizableKeys) + node.hints);
+  const held = owners.map((node) => node.rows + node.hints);
   const rows = Math.max(...held);
   if (rows > 0) throw new BackupError({ type: "hasData", rows, bucket: existing });
   // Others may know the version of a node that does not answer. If its disk is silent, the numbers are older.

@@ -112,8 +112,6 @@ export interface Request {
    * Default: every reply is.
    */
   accepts?: (body: ClientReply["body"]) => boolean;
-  /** A node that does not know this feature level refuses the call as invalid. Other nodes are asked then. */
-  readonly sinceLevel?: number;
   /** Lets a bookmark or a watch add its fields to each message, and hear of the reply. */
   extension?: { complete(body: ClientCall["body"]): void; note(performed: Performed): void };
   /** Called at once when the request fails. A caller who aborts may make the next call before it gets the error. */

@@ -5,7 +5,7 @@ import { weighCommit } from "@coterie/wire";
 import type { CoterieError } from "../coterie-error.ts";
 import type { BucketGeneration } from "../links/cluster-view.ts";
 import type { NodeLink } from "../links/node-link.ts";
-import { CALL_UNKNOWN, judge, MODE_UNKNOWN, type Verdict } from "../links/verdict.ts";
+import { judge, MODE_UNKNOWN, type Verdict } from "../links/verdict.ts";
 import { reserveMs } from "../time/call-time.ts";
 import { type Attempt, Attempts, POLICY } from "./attempts.ts";
 import type { Performed, Request } from "./call.ts";
@@ -179,15 +179,13 @@ export class RequestDriver {
     monotonicMs: number,
   ): Verdict {
     const { view } = this.#shared;
-    const { policy, accepts, sinceLevel = 0 } = this.#request;
+    const { policy, accepts } = this.#request;
     const detail = result.type === "notSent" && view.links.isShutOut && view.links.whyForbidden;
     if (detail) return { type: "final", code: "FORBIDDEN", detail };
     if (result.type === "reply") view.noticeEpoch(result.reply.epoch);
     const judged = judge(result, policy.writes, result.type === "notSent" && link.isHeard);
-    let verdict = judged;
-    if (judged.type === "done" && accepts?.(judged.reply.body) === false) verdict = MODE_UNKNOWN;
-    else if (judged.type === "final" && judged.code === "INVALID" && link.knownLevel < sinceLevel)
-      verdict = CALL_UNKNOWN;
+    const isForeign = judged.type === "done" && accepts?.(judged.reply.body) === false;
+    const verdict = isForeign ? MODE_UNKNOWN : judged;
     const isOutdated =
       result.type === "reply" &&
       this.#bound !== undefined &&

@@ -1,5 +1,4 @@
 // The increment of a linearizable key. It never reads: it names a floor, so that one of its attempts counts at most.
-import { LEVEL_OF } from "@coterie/core";
 import { POLICY } from "../attempts/attempts.ts";
 import type { Conditions } from "../attempts/operation.ts";
 import { CoterieError } from "../coterie-error.ts";
@@ -99,7 +98,6 @@ function attempt(
     kind: "increment",
     policy: conditions.sinceVersion === undefined ? POLICY.serialWrite : POLICY.exactWrite,
     operation,
-    sinceLevel: LEVEL_OF.increments,
     prefersFirstPrimary: keys.goesDirect(),
     message: (timeoutMs, again) => {
       const [$typeName, retry] = ["coterie.v1.IncrementRequest" as const, again || isRepeat];

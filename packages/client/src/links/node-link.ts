@@ -132,8 +132,6 @@ export class NodeLink {
   #stayEndsMs = 0;
   #lastWaitId = 0;
   #nodeId: NodeId | undefined;
-  /** The highest feature level that the node knows, if it has named one. */
-  knownLevel = 0;
   /** What the last hello said of the node's process, and when it came. */
   #hello: { readonly process: ProcessTime; readonly atMs: number } | undefined;
   #refusal: Error_Code | undefined;
@@ -173,7 +171,6 @@ export class NodeLink {
         this.#nodeId = theirs.nodeId;
         this.credits.begin(theirs.credits, this.#clock.monotonicMs());
         const before = this.#hello?.process.startId;
-        this.knownLevel = theirs.knownLevel ?? 0;
         if (before && theirs.process && !bytesEqual(before, theirs.process.startId))
           this.health.restarted(this.#clock.monotonicMs());
         this.#hello = theirs.process && {

@@ -53,12 +53,6 @@ export const MODE_UNKNOWN: Again = {
   avoidMs: NOT_READY_AVOID_MS,
 };
 
-/** The refusal of a node of the last release, during an upgrade. */
-export const CALL_UNKNOWN: Verdict = {
-  ...MODE_UNKNOWN,
-  detail: "the node runs an earlier release, which does not know this call: upgrade the nodes",
-};
-
 /** The success of a first attempt while another copy of the write may still arrive. */
 export const UNCONFIRMED: Again = {
   type: "again",

@@ -61,9 +61,6 @@ export async function readRange(
   do {
     const asked = entries.length === 0 ? options : { ...options, limit: limit - entries.length };
     const page = await readPage(parts, asked, next, sender);
-    // A node of 0.9.0 does not say how many siblings it has left out.
-    if (options.keysOnly && page.entries.some(({ read }) => read.siblings.length === 0))
-      return readRange(parts, { ...options, keysOnly: false }, sender);
     entries.push(...page.entries);
     ({ next } = page);
   } while (next !== undefined && entries.length < limit && bytesIn(entries) < bytesMax);

@@ -1,6 +1,5 @@
 // Reads one answer of a node: of `GetRange` in a group, and of `List` in a whole bucket.
 import { create } from "@bufbuild/protobuf";
-import { LEVEL_OF } from "@coterie/core";
 import { BucketMode, type KeyCount, ListRequestSchema, type ListResponse } from "@coterie/wire";
 import { POLICY } from "../attempts/attempts.ts";
 import type { Sender } from "../attempts/call.ts";
@@ -127,7 +126,6 @@ function list(
     call: kvClient.sender.beginAt({ bucket, reach }, options),
     kind: "list",
     policy: POLICY.read,
-    sinceLevel: LEVEL_OF.listings,
     // A node that has not heard of a linearizable bucket may answer for an ordinary one of its name.
     accepts: (reply) => !isLinearizable || (reply.case === "list" && reply.value.linearizable),
     message: (timeoutMs) => create(ListRequestSchema, { timeoutMs, ...asked }),

@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import { LEVEL_OF, TRAFFIC } from "@coterie/core";
+import { TRAFFIC } from "@coterie/core";
 import { oldAndNewOwners } from "@coterie/hash-ring/internal";
 import { transferMs } from "@coterie/peer-session";
 import type {
@@ -32,7 +32,6 @@ import { bucketNameOf, bucketOfRow } from "../cluster/buckets/bucket-of-row.ts";
 import type { CoreWith } from "../cluster/core/core.ts";
 import { leastPatienceMs, timeShareMs } from "../cluster/forwarding/ask-coordinators.ts";
 import { askPeer } from "../cluster/peers/ask-peer.ts";
-import { featureLevelOf } from "../cluster/peers/feature-levels.ts";
 import { type Failure, failure } from "../local/wire/failure.ts";
 import { receiptToWire } from "../local/wire/write-response.ts";
 import { coordinatorsOf, primariesOf } from "./key-coordinators.ts";
@@ -86,10 +85,6 @@ export class ClusterRegisters implements Registers {
 
   get readPatienceMs(): number {
     return READ_PATIENCE_MS + TRIPS * this.#parts.peers.longestRoundTripMs;
-  }
-
-  get notesRefusals(): boolean {
-    return featureLevelOf(this.#parts.cluster.ring.record) >= LEVEL_OF.notedRefusals;
   }
 
   /** This node may have no call at the leader. So it sends a probe, and has the verdict at a later look. */

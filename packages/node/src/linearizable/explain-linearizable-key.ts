@@ -19,9 +19,9 @@ import {
   type Bucket as WireBucket,
 } from "@coterie/wire";
 import { rowOf } from "../cluster/buckets/bucket-of-row.ts";
-import { explainTerms, type Indexing } from "../cluster/buckets/explain-terms.ts";
+import { explainTerms } from "../cluster/buckets/explain-terms.ts";
+import type { NamedIndex } from "../cluster/buckets/index-definitions.ts";
 import type { Core } from "../cluster/core/core.ts";
-import { featureLevelOf } from "../cluster/peers/feature-levels.ts";
 import { siblingOf } from "../local/wire/content.ts";
 import { explainedValues } from "../local/wire/explained-values.ts";
 import { failure } from "../local/wire/failure.ts";
@@ -64,14 +64,14 @@ export async function explainLinearizableKey(
     const read = await registers.read(first, clock.monotonicMs() + FATE_TIMEOUT_MS);
     return read.type === "ok" ? fateOf(read.state, attempt).type : "unknown";
   };
-  const indexing = { indexes: bucket.indexes, featureLevel: featureLevelOf(cluster.ring.record) };
+  const { indexes } = bucket;
   const proposals = new Map<NodeId, LinearizableProposal | undefined>();
   const viewOf = async (nodeId: NodeId): Promise<ReplicaView> => {
     const options = { epoch, deadlineMs: clock.monotonicMs() + ASK_TIMEOUT_MS };
     const told = await linearizableReplicas.readAccepted(nodeId, linearizableKey, "state", options);
     if (told.type === "accepted") {
       proposals.set(nodeId, told.accepted);
-      return replicaView(nodeId, rowKey, told.accepted, askFate, indexing);
+      return replicaView(nodeId, rowKey, told.accepted, askFate, indexes);
     }
     if (told.type === "refused" && told.reason === "recovering") {
       return create(ReplicaViewSchema, { nodeId, recovering: true });
@@ -119,7 +119,7 @@ async function replicaView(
   rowKey: RowKey,
   accepted: LinearizableProposal | undefined,
   askFate: AskFate,
-  indexing: Indexing,
+  indexes: readonly NamedIndex[],
 ): Promise<ReplicaView> {
   if (accepted === undefined) return create(ReplicaViewSchema, { nodeId });
   const { ballot, state } = accepted;
@@ -143,7 +143,7 @@ async function replicaView(
     nodeId,
     rowBytes: state.length,
     versions: [version],
-    indexes: explainTerms(indexing, [content, held.intent?.write?.content]),
+    indexes: explainTerms(indexes, [content, held.intent?.write?.content]),
     ...(await marksOf(rowKey, held, askFate)),
   });
 }

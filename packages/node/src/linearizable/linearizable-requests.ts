@@ -1,4 +1,4 @@
-import { LEVEL_OF, type NodeId, type Random, randomBytes, toHex } from "@coterie/core";
+import { type NodeId, type Random, randomBytes, toHex } from "@coterie/core";
 import { ALL_REGIONS } from "@coterie/hash-ring/internal";
 import type {
   ChangeOutcome,
@@ -20,7 +20,6 @@ import { Error_Code, type GetResponse, type PutRequest, Regions, WriteEffect } f
 import { askCoordinators, type ForwardingParts } from "../cluster/forwarding/ask-coordinators.ts";
 import type { ClockCheck } from "../cluster/peers/clock-check.ts";
 import type { Cluster } from "../cluster/peers/cluster.ts";
-import { featureLevelOf } from "../cluster/peers/feature-levels.ts";
 import type { Peers } from "../cluster/peers/peers.ts";
 import { siblingOf } from "../local/wire/content.ts";
 import {
@@ -192,12 +191,6 @@ export class LinearizableRequests {
     key: LinearizableKey,
     terms: Increment,
   ): void {
-    // A node that has forwarded the request knows that the level is in force.
-    const level = featureLevelOf(this.#parts.cluster.ring.record);
-    if (!request.forwarded && level < LEVEL_OF.increments) {
-      const why = `an increment of a linearizable key needs feature level ${LEVEL_OF.increments}, and the cluster has ${level}: upgrade all nodes, and run "coterie upgrade finalize"`;
-      return void request.finish(failure(Error_Code.INVALID, why));
-    }
     this.#change(request, key, undefined, terms, ({ value, version, receipt }) => ({
       $typeName: "coterie.v1.IncrementResponse",
       value: value!,

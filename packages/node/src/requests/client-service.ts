@@ -2,8 +2,6 @@ import type {
   CommitRequest,
   CommitResponse,
   GetTopologyResponse,
-  ListKeysRequest,
-  ListKeysResponse,
   ListRequest,
   ListResponse,
   QueryIndexRequest,
@@ -13,9 +11,7 @@ import type {
 import type { CoreWith } from "../cluster/core/core.ts";
 import type { Origin } from "../cluster/overload/fair-queue.ts";
 import { LongPolls } from "../cluster/overload/long-polls.ts";
-import { permitsFor } from "../cluster/overload/permits.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
-import type { ListAtHomeParts } from "../linearizable/list-at-home.ts";
 import { withinTime } from "../local/background/within-time.ts";
 import { requestLevelOf } from "../local/observation/answered-request.ts";
 import type { Failure } from "../local/wire/failure.ts";
@@ -23,8 +19,8 @@ import type { AnswerOf, RequestKind, RequestOf } from "../local/wire/request-kin
 import { type CommitParts, commit } from "./commit.ts";
 import { type ChangeGuard, defineBucket } from "./define-bucket.ts";
 import type { ForwardingFacts } from "./key-request.ts";
-import { type KeyFilter, listKeys, ROWS_MAX } from "./list-keys.ts";
 import { IndexQueries } from "./queries/index-queries.ts";
+import type { KeyFilter } from "./queries/listing-page.ts";
 import { Listings } from "./queries/listings.ts";
 import { RequestPath } from "./serve.ts";
 import { type TopologyParts, topologyOf } from "./topology.ts";
@@ -35,9 +31,8 @@ const TIME_WAIT_MS = 50;
 
 export interface ClientServiceParts
   extends CommitParts,
-    ListAtHomeParts,
     WatchesParts,
-    CoreWith<"store" | "buckets" | "gate" | "replicas" | "installedRing"> {
+    CoreWith<"store" | "buckets" | "gate" | "replicas" | "installedRing" | "peers" | "ringGossip"> {
   readonly linearizableBuckets: LinearizableBuckets;
   readonly linearizableCoordinator: TopologyParts["linearizableCoordinator"];
   /** How long a deleted key is remembered at least. */
@@ -134,8 +129,8 @@ export class ClientService {
   }
 
   /** The ring and the addresses, for clients that send requests straight to a replica. */
-  topology(knowsCells = true): GetTopologyResponse | Failure {
-    return topologyOf(this.#parts, knowsCells);
+  topology(): GetTopologyResponse | Failure {
+    return topologyOf(this.#parts);
   }
 
   /** Clients date their writes by the time in a topology. So a node first asks the owners that it has not heard. */
@@ -157,24 +152,5 @@ export class ClientService {
   /** Number of requests that are running. */
   get requests(): number {
     return this.#parts.gate.requests;
-  }
-
-  listKeys(
-    request: ListKeysRequest,
-    traceparent?: string,
-    origin?: Origin,
-    isShown?: KeyFilter,
-  ): Promise<ListKeysResponse | Failure> {
-    const { clock, limits, observers } = this.#parts;
-    const cost = {
-      bucketName: request.bucket,
-      bytes: 0,
-      permits: permitsFor(ROWS_MAX, 0),
-      deadlineMs: clock.monotonicMs() + limits.requestTimeoutMs,
-      origin,
-    };
-    return observers.observe("list_keys", "one", request, traceparent, () =>
-      this.path.gateFor(request).pass(cost, () => listKeys(request, this.#parts, isShown)),
-    );
   }
 }

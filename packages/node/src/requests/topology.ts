@@ -1,4 +1,3 @@
-import type { NodeId } from "@coterie/core";
 import type { Owner } from "@coterie/hash-ring";
 import type { LinearizableCoordinator } from "@coterie/quorum";
 import {
@@ -9,7 +8,6 @@ import {
 } from "@coterie/wire";
 import { describeBucket } from "../cluster/buckets/feed-of-bucket.ts";
 import type { Core } from "../cluster/core/core.ts";
-import { mostInOneCell } from "../cluster/peers/cells.ts";
 import { requestRegion, servingRegions } from "../cluster/peers/request-region.ts";
 import type { LinearizableBuckets } from "../linearizable/linearizable-buckets.ts";
 import { type Failure, failure } from "../local/wire/failure.ts";
@@ -22,10 +20,7 @@ export interface TopologyParts
 }
 
 /** The ring, the addresses and the buckets, for clients that send requests straight to a replica. */
-export function topologyOf(
-  parts: TopologyParts,
-  knowsCells: boolean,
-): GetTopologyResponse | Failure {
+export function topologyOf(parts: TopologyParts): GetTopologyResponse | Failure {
   const { clockCheck, cluster, readiness, peers, buckets, linearizableBuckets, collectGraceMs } =
     parts;
   if (!cluster.hasRing) return failure(Error_Code.NOT_READY, readiness.whyNotReady ?? "");
@@ -38,10 +33,8 @@ export function topologyOf(
   const silent = owners
     .map(({ id }) => id)
     .filter((id) => id !== cluster.self && (!peers.isUp(id) || peers.refuses(id)));
-  const ownersOf = (name: string): readonly Owner[] => {
-    const all = owners.filter(({ region = "" }) => region === name || ring.regions.length === 1);
-    return knowsCells ? all : forClientWithoutCells(all, silent);
-  };
+  const ownersOf = (name: string): readonly Owner[] =>
+    owners.filter(({ region = "" }) => region === name || ring.regions.length === 1);
   const partOf = (name: string) => ({
     owners: ownersOf(name).map((owner) => ({ seat: owner.id, ...owner })),
     // Among several regions, a member that owns nothing may be anywhere.
@@ -67,18 +60,4 @@ export function topologyOf(
     collectGraceMs,
     newestVersion: parts.linearizableCoordinator.newestVersion(epoch),
   });
-}
-
-/**
- * A client that knows no cells spreads each partition over all owners, and lists it only if R of those answer. With one
- * owner down in each of several cells it would give up, although each partition lacks only one primary. So it learns of
- * only one of them. Then it fails just where it should: if it wants to hear every replica.
- */
-function forClientWithoutCells(
-  owners: readonly Owner[],
-  silent: readonly NodeId[],
-): readonly Owner[] {
-  if (mostInOneCell(owners, silent) > 1) return owners;
-  const hidden = owners.filter(({ id }) => silent.includes(id)).slice(1);
-  return owners.filter((owner) => !hidden.includes(owner));
 }

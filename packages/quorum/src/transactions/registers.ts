@@ -23,8 +23,6 @@ export interface Registers {
    * So a search through all orders reaches such attempts at once.
    */
   readonly sharesChecks?: boolean;
-  /** Whether all nodes can read a refusal that a first key has noted. */
-  readonly notesRefusals: boolean;
   /** The node that leads the transactions which begin here. */
   readonly self?: NodeId;
   /** Whether the leader of an attempt is late or down. Default: none is. */

@@ -336,7 +336,7 @@ export class Transactions {
       sinceEpoch,
       ifVersion,
       knownVersion,
-      refusal: registers.notesRefusals ? passing : undefined,
+      refusal: passing,
     } as const;
     const recalled = await this.intents.pass(first, { deadlineMs }, () =>
       registers.take(first, step, deadlineMs),

@@ -45,7 +45,7 @@ interface Saved
   readonly completeTo?: string | null;
   readonly from?: string;
   readonly format?: typeof FORMAT;
-  /** Release 0.9.0 does not keep the order of the keys. So that index is stored as dropped, and with this field. */
+  /** The order of the keys is stored as dropped, and with this field, because feature level 9 does not keep it. */
   readonly isKept?: boolean;
 }
 

@@ -67,7 +67,7 @@ function visit(scan: IndexScan, position: Uint8Array, found: FoundEntries): Uint
 }
 
 /** -1 if the key is below the range, 1 if it is above, and otherwise 0. An empty `to` is no bound. */
-export function sideOf(key: Uint8Array, { from, to }: TermRange): number {
+function sideOf(key: Uint8Array, { from, to }: TermRange): number {
   if (compareBytes(key, from) < 0) return -1;
   return Number(to.length > 0 && compareBytes(key, to) >= 0);
 }

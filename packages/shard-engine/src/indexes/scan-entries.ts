@@ -1,4 +1,3 @@
-import { LEVEL_OF } from "@coterie/core";
 import { layoutOfBucket } from "@coterie/hash-ring/internal";
 import type { IndexScan, ScannedEntries, WhyUnanswered } from "../commands/index-commands.ts";
 import { isRefused, type Refused } from "../commands/refusal.ts";
@@ -32,8 +31,7 @@ export function scanEntries(
   const home = linearizable ? layoutOfBucket(ring.record, bucket)?.home : undefined;
   const hasOwnRing = linearizable && ring.regions.length > 1;
   // An incomplete index answers queries, but tells operators and `ready` that it is still being built.
-  const isCompleting = scan.withSize && (ring.record.featureLevel ?? 1) >= LEVEL_OF.severalLists;
-  const built = builtPartitions(index, partitions, isCompleting);
+  const built = builtPartitions(index, partitions, scan.withSize);
   const whyUnanswered = (partition: number): WhyUnanswered | undefined => {
     const isPrimary = hasOwnRing
       ? ring.atHome(home).isPrimary(self, partition, scan.n)

@@ -60,10 +60,10 @@ describe("the metadata of a shard", () => {
   test("a store of a later release is refused with the advice to start that one", () => {
     const { store } = start();
     const writing = store.begin();
-    writing.put("meta", encodeUtf8("layout"), encodeMeta(Uint8Array.of(12, 0, 1)));
+    writing.put("meta", encodeUtf8("layout"), encodeMeta(Uint8Array.of(13, 0, 1)));
     writing.commit();
     expect(() => start({ store: store.reopen() })).toThrow(
-      "the store has format 12, and this version reads formats 2 to 11: it was written by a newer version, start the release that ran here last",
+      "the store has format 13, and this version reads formats 2 to 12: it was written by a newer version, start the release that ran here last",
     );
   });
 

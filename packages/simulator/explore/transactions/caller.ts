@@ -69,7 +69,6 @@ export function transactionsAt(
     patienceMs: 0,
     readPatienceMs: 0,
     sharesChecks,
-    notesRefusals: true,
     read: (key: LinearizableKey) => ask(keyAt(key), { type: "read" }),
     take: (key: LinearizableKey, step: Question) => ask(keyAt(key), step),
     isLeaderLate: (_attempt) => false,

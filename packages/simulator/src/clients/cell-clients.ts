@@ -1,14 +1,11 @@
 import { CoterieError, type Store } from "@coterie/client/core";
-import { below, decodeUtf8, encodeUtf8, pick, shuffle } from "@coterie/core";
+import { below, shuffle } from "@coterie/core";
 import { isFailure } from "@coterie/node";
-import { encodeRowKey, partitionOfRow } from "@coterie/shard-engine";
-import { create, ListKeysRequestSchema } from "@coterie/wire";
 import type { SimulatedMachine } from "../cluster/simulated-machine.ts";
 import type { Harness } from "./harness.ts";
 import { SdkProcess } from "./sdk-process.ts";
 import type { OptionalWorkload } from "./workload.ts";
 
-const BUCKET = "cells";
 /** The watchers of the shards tell keys apart by name alone, so these differ from those of other buckets. */
 const KEYS = Array.from({ length: 8 }, (_, i) => `cell${i}`);
 const STRICT = { strict: true } as const;
@@ -16,54 +13,20 @@ const STRICT = { strict: true } as const;
 const NOTICED_MS = 8_000;
 const ANSWER_MS = 5_000;
 
-/**
- * Amid the faults, a client that knows no cells lists keys at the wrong nodes. In the end, one node of each cell stays
- * down, and all strict and linearizable work must go on.
- */
+/** After the faults, one node of each cell stays down, and all strict and linearizable work must go on. */
 export const cells: OptionalWorkload = {
   help: "use 6 to 10 nodes in cells, in place of --nodes; in the end stop one node of each cell",
   stream: 113 * 2 ** 46,
   isJudgedLate: true,
   async begin(harness) {
-    await harness.createBucket(BUCKET, "lww");
     if (harness.world.geography.regions.length > 0)
       await harness.createBucket("cells-accounts", "linearizable");
-    const { store } = await harness.startProcess("cells", { region: firstRegion(harness) });
-    const bucket = store.bucket(BUCKET, { merge: "lww" });
-    const everywhere = { level: "all", ...STRICT, regions: "each" } as const;
-    const puts = KEYS.map((key) => harness.call(`put ${key}`, bucket.put(key, 1, everywhere)));
-    const results = await harness.until(Promise.all(puts));
-    store.close();
-    const stored = KEYS.filter((_, i) => !(results[i] instanceof CoterieError));
-    if (stored.length > 0) harness.repeat(300, () => listAtWrongNode(harness, stored));
     return { judge: () => harness.until(workWithoutOneOfEachCell(harness)) };
   },
 };
 
 function firstRegion({ cluster }: Harness): string | undefined {
   return cluster.nodes[0]!.region;
-}
-
-/** A node that is no primary may refuse to list a partition. But if it answers, no key may be missing. */
-async function listAtWrongNode(harness: Harness, stored: readonly string[]): Promise<void> {
-  const { world, cluster, random } = harness;
-  const { id, storageNode } = pick(random, cluster.nodes);
-  const ring = storageNode?.ring;
-  if (!ring?.isOldOrNewOwner(id)) return;
-  if (new Set(ring.record.owners.map(({ cell }) => cell)).size === 1) return;
-  const key = pick(random, stored);
-  const partition = partitionOfRow(encodeRowKey(BUCKET, encodeUtf8(key)), ring.record.partitions);
-  if (ring.readGroups(partition, 3).flat().includes(id)) return;
-  const request = create(ListKeysRequestSchema, { bucket: BUCKET, partition, limit: 1_024 });
-  const page = await Promise.race([storageNode!.clients.listKeys(request), world.sleep(ANSWER_MS)]);
-  const counts = page && !isFailure(page) && !page.recovering && page.next.length === 0;
-  harness.count("listing", counts ? "ok" : "failed");
-  if (counts && storageNode!.ring === ring && !page.keys.map(decodeUtf8).includes(key))
-    harness.blame(
-      "cells",
-      key,
-      `${id} is no primary of the key, and lists its partition without it`,
-    );
 }
 
 async function workWithoutOneOfEachCell(harness: Harness): Promise<void> {

@@ -28,7 +28,7 @@ export const BUCKET_CREATION_MUTATIONS: readonly Mutation[] = [
   mutationIn(
     RACES,
     "creation: owners grant every vote",
-    edit(INQUIRY, "answer.vote?.granted !== false", "true"),
+    edit(INQUIRY, "answer.vote?.granted === true", "true"),
     edit(CREATOR, "lastAccepted(promises) ?? wanted", "wanted"),
   ),
   mutationShownBy(

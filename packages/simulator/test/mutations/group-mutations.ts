@@ -25,9 +25,4 @@ export const GROUP_MUTATIONS: readonly Mutation[] = [
     "key groups: the SDK remembers a key without its group",
     edit("client/values/key.js", "idOfKey(key.group)", "0"),
   ),
-  mutationShownBy(
-    { file, title: "would miss it" },
-    "key groups: an old client lists a bucket without its groups",
-    edit("node/requests/list-keys.js", "!withGroups", "false"),
-  ),
 ];

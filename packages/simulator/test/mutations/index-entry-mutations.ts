@@ -17,8 +17,12 @@ export const INDEX_ENTRY_MUTATIONS: readonly Mutation[] = [
     edit("shard-engine/indexes/several-lists.js", "if (longLists === 0)", "if (true)"),
   ),
   mutationShownBy(
-    lists("from before the upgrade"),
-    "lists: an index of the last release counts as complete",
+    {
+      folder: "packages/shard-engine/src/indexes",
+      file: "shard-indexes.test.ts",
+      title: "then gets them beside",
+    },
+    "lists: an index of feature level 9 counts as complete",
     edit("shard-engine/indexes/shard-indexes.js", "before.length < values.length", "false"),
   ),
   mutationShownBy(

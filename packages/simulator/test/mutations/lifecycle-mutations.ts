@@ -292,7 +292,6 @@ export const LIFECYCLE_MUTATIONS: readonly Mutation[] = [
     { file: BEHIND_A_CUT, title: "finds the keys with" },
     "new bucket: a reader that does not know it believes any node",
     edit("client/definitions/bucket-guard.js", "this.#findLinearizable(name)", "undefined"),
-    // As a node of release 0.9.0 does.
     edit(
       "node/cluster/buckets/bucket-finder.js",
       "const isSure = isMajority",

@@ -10,7 +10,6 @@ import { BUCKET_CREATION_MUTATIONS } from "./bucket-creation-mutations.ts";
 import { BULK_MUTATIONS } from "./bulk-mutations.ts";
 import { BULKHEAD_MUTATIONS } from "./bulkhead-mutations.ts";
 import { CELL_CHANGE_MUTATIONS } from "./cell-change-mutations.ts";
-import { CELL_MUTATIONS } from "./cell-mutations.ts";
 import { CELL_PLACEMENT_MUTATIONS } from "./cell-placement-mutations.ts";
 import { CHANGE_MUTATIONS } from "./change-mutations.ts";
 import { CLOCK_MUTATIONS } from "./clock-mutations.ts";
@@ -548,7 +547,6 @@ export const MUTATIONS: readonly Mutation[] = [
   ...BULK_MUTATIONS,
   ...LATENESS_MUTATIONS,
   ...ATTEMPT_MUTATIONS,
-  ...CELL_MUTATIONS,
   ...BOOKMARK_MUTATIONS,
   ...FORGETTING_MUTATIONS,
   ...LIFECYCLE_MUTATIONS,

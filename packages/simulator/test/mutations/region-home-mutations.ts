@@ -35,11 +35,6 @@ export const REGION_HOME_MUTATIONS: readonly Mutation[] = [
     edit("node/linearizable/linearizable-upkeep.js", "ring.atHome(layout.home)", "ring"),
   ),
   mutationShownBy(
-    { file: HOMES, title: "ListKeys at a node outside" },
-    "regions: a node lists only its own keys of a far home",
-    edit("node/requests/list-keys.js", "linearizable.home !== ring.regionOf(self)", "false"),
-  ),
-  mutationShownBy(
     { file: HOMES, title: "a client in eu" },
     "regions: a watch waits outside the home",
     edit("node/requests/watches/watches.js", "ring.atHome(linearizable.home)", "ring"),

@@ -115,13 +115,9 @@ export function clientSessions(parts: ClientSessionsParts): ClientSessions {
         fail,
       };
       if (nodeId !== undefined && nodeId !== cluster.self) {
-        const pass = (): Promise<ClientReply> =>
-          parts.relay
-            .pass(nodeId, name, value, call, timeoutMs)
-            .then((passed) => ({ ...reply(id, kind, passed.answer, dateMs), epoch: passed.epoch }));
-        if (!hasChoice || kind !== "listKeys") return pass();
-        const late = reply(id, kind, failure(Error_Code.UNAVAILABLE, "the node is late"));
-        return peers.lateness.askIfPrompt(nodeId, pass).then((passed) => passed ?? late);
+        return parts.relay
+          .pass(nodeId, name, value, call, timeoutMs)
+          .then((passed) => ({ ...reply(id, kind, passed.answer, dateMs), epoch: passed.epoch }));
       }
       beginOperation(parts, name, value, call);
       return undefined;

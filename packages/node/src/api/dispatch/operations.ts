@@ -25,7 +25,7 @@ import type { ClientService } from "../../requests/client-service.ts";
 import { isWritten } from "../../requests/commit.ts";
 import { countApart } from "../../requests/data-types/tallies.ts";
 import type { Answerable } from "../../requests/key-request.ts";
-import type { KeyFilter } from "../../requests/list-keys.ts";
+import type { KeyFilter } from "../../requests/queries/listing-page.ts";
 import { writeMany } from "../../requests/write-many.ts";
 import type { OperatorService } from "../operators/operator-service.ts";
 
@@ -144,12 +144,6 @@ const OPERATIONS: OperationTable = {
       return clients.commit(request, traceparent, origin);
     },
   },
-  listKeys: {
-    need: ({ bucket }) => needOfKeys("read", bucket),
-    audited: false,
-    serve: ({ clients, access }, request, { traceparent, caller, origin }) =>
-      clients.listKeys(request, traceparent, origin, shownTo(caller, access, request.bucket)),
-  },
   list: {
     need: ({ bucket }) => needOfKeys("read", bucket),
     audited: false,
@@ -179,9 +173,9 @@ const OPERATIONS: OperationTable = {
   },
   getTopology: {
     ...KNOWN_USERS,
-    serve: async ({ clients, access }, { knowsCells = false }, { caller }) => {
+    serve: async ({ clients, access }, _, { caller }) => {
       await clients.learnTime();
-      const topology = clients.topology(knowsCells);
+      const topology = clients.topology();
       if (!isFailure(topology)) topology.buckets = access.visible(caller, topology.buckets);
       return topology;
     },

@@ -6,8 +6,6 @@ import {
   Error_Code,
   isLongPoll,
   KvService,
-  ListKeysRequestSchema,
-  ListKeysResponseSchema,
   type RelayedCall,
   RelayedCallSchema,
   type RelayedIdentity,
@@ -35,7 +33,6 @@ const MESSAGES: ReadonlyMap<string, Messages> = new Map(
     ...UNARY,
     define: { input: BucketSchema, output: BucketSchema },
     findBucket: { input: BucketSchema, output: BucketSchema },
-    listKeys: { input: ListKeysRequestSchema, output: ListKeysResponseSchema },
   } satisfies Record<OperationName, Messages>),
 );
 
@@ -47,9 +44,9 @@ const NODE_SHARE = 0.9;
 const ID_SHOWN = 80;
 
 /**
- * Passes a call to the node that its caller has named. Most calls need no certain node, but some do: a listing asks
- * replicas for their keys, and an operator asks one node for a copy of its files. With a relay, one address is enough
- * for these too, for example that of a tunnel or a load balancer.
+ * Passes a call to the node that its caller has named. Most calls need no certain node, but some do, as when an
+ * operator asks one node for a copy of its files. With a relay, one address is enough for these too, for example that
+ * of a tunnel or a load balancer.
  *
  * The named node serves the call as if it had come directly, with the caller's permissions. It never relays the call
  * again, so a call cannot go in circles.

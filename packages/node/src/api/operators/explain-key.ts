@@ -19,12 +19,12 @@ import {
   ReplicaViewSchema,
 } from "@coterie/wire";
 import { rowOf } from "../../cluster/buckets/bucket-of-row.ts";
-import { explainTerms, type Indexing } from "../../cluster/buckets/explain-terms.ts";
+import { explainTerms } from "../../cluster/buckets/explain-terms.ts";
 import { describeBucket } from "../../cluster/buckets/feed-of-bucket.ts";
+import type { NamedIndex } from "../../cluster/buckets/index-definitions.ts";
 import { indexesOf } from "../../cluster/buckets/index-definitions.ts";
 import type { Core } from "../../cluster/core/core.ts";
 import { askPeer } from "../../cluster/peers/ask-peer.ts";
-import { featureLevelOf } from "../../cluster/peers/feature-levels.ts";
 import { explainedValues } from "../../local/wire/explained-values.ts";
 import { failure } from "../../local/wire/failure.ts";
 import { encodingToWire } from "../../local/wire/request-checks.ts";
@@ -55,8 +55,8 @@ export async function explainKey(
   const rowKey = rowOf(bucket, key, group);
   const partition = partitionOfRow(rowKey, record.partitions);
   const primaries = ring.allPrimaries(partition, bucket.n);
-  const indexing = { indexes: indexesOf(bucket), featureLevel: featureLevelOf(record) };
-  const rows = await Promise.all(primaries.map((id) => rowAt(parts, id, rowKey, indexing)));
+  const indexes = indexesOf(bucket);
+  const rows = await Promise.all(primaries.map((id) => rowAt(parts, id, rowKey, indexes)));
   return create(ExplainKeyResponseSchema, {
     token: rowKey.subarray(0, 8),
     partition,
@@ -75,14 +75,14 @@ async function rowAt(
   { peers }: ExplainKeyParts,
   id: NodeId,
   rowKey: RowKey,
-  indexing: Indexing,
+  indexes: readonly NamedIndex[],
 ): Promise<ReplicaRow> {
   const request = create(ExplainRowSchema, { rowKey });
   const asked = await askPeer(peers, id, "explain", request, ASK_TIMEOUT_MS);
   if (asked.type !== "answer") return { view: unseen(id, asked.reason) };
   const { versions, recovering, keptBecause } = asked.value;
   const set = versions.length === 0 ? EMPTY_VERSIONS : decodeVersions(versions);
-  const view = replicaView(id, set, versions.length, indexing);
+  const view = replicaView(id, set, versions.length, indexes);
   return { view: { ...view, recovering, keptBecause }, set };
 }
 
@@ -114,14 +114,14 @@ function replicaView(
   nodeId: NodeId,
   set: VersionSet,
   rowBytes: number,
-  indexing: Indexing,
+  indexes: readonly NamedIndex[],
 ): ReplicaView {
   if (rowBytes === 0) return create(ReplicaViewSchema, { nodeId });
   return create(ReplicaViewSchema, {
     nodeId,
     rowBytes,
     clock: describeClock(set.context),
-    indexes: explainTerms(indexing, set.siblings),
+    indexes: explainTerms(indexes, set.siblings),
     versions: set.siblings.map((version) => ({
       dot: `${version.dot.actor}:${version.dot.counter}`,
       writtenAtMs: timeOfWrite(version),

@@ -149,8 +149,7 @@ export class OperatorService {
     withinMs: number,
   ): Promise<FoundClusterResponse | Failure> {
     const owners = named.map(({ id, weight, zone, region, cell }) => ({
-      // The command of release 0.9.0 sends the cell and the region in the id too.
-      id: id.replace(`${cell ? `/${cell}` : ""}${region === undefined ? "" : `@${region}`}`, ""),
+      id,
       weight: weight || 1,
       zone,
       ...(region !== undefined && { region }),

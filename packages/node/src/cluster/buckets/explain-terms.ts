@@ -1,4 +1,3 @@
-import { LEVEL_OF } from "@coterie/core";
 import { type FieldValue, JsonFields, LIST_ITEMS_MAX } from "@coterie/shard-engine";
 import { create, type IndexTerms, IndexTermsSchema } from "@coterie/wire";
 import type { NamedIndex } from "./index-definitions.ts";
@@ -12,18 +11,9 @@ interface Content {
   readonly tombstone?: boolean;
 }
 
-/** The indexes of a bucket, and the feature level of the cluster. */
-export interface Indexing {
-  readonly indexes: readonly NamedIndex[];
-  readonly featureLevel: number;
-}
-
-const AFTER_UPGRADE =
-  'several of its fields lead into lists, and such values get entries after "coterie upgrade finalize"';
-
 /** What each index sorts a replica's values of one key by. */
 export function explainTerms(
-  { indexes, featureLevel }: Indexing,
+  indexes: readonly NamedIndex[],
   contents: readonly (Content | undefined)[],
 ): IndexTerms[] {
   if (indexes.length === 0) return [];
@@ -32,13 +22,9 @@ export function explainTerms(
     each.encoding === "json" ? new JsonFields(each.value) : [],
   );
   return indexes.map(({ name, fields }) => {
-    const indexed = values.filter(
-      (value) => featureLevel >= LEVEL_OF.severalLists || !value.hasSeveralLists(fields),
-    );
-    const tuples = indexed.flatMap((value) => value.tuples(fields)).slice(0, LIST_ITEMS_MAX);
+    const tuples = values.flatMap((value) => value.tuples(fields)).slice(0, LIST_ITEMS_MAX);
     const terms = new Set(tuples.map((tuple) => `[${tuple.map(asJson).join(",")}]`));
     const reasons = new Set(values.flatMap((value) => value.whyNoTerms(fields) ?? []));
-    if (reasons.size === 0 && indexed.length < values.length) reasons.add(AFTER_UPGRADE);
     if (values.length < live.length)
       reasons.add("the value is stored as text or bytes, not as JSON");
     const whyNone = terms.size > 0 ? "" : [...reasons].join("; ");

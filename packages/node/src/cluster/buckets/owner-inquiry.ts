@@ -110,8 +110,7 @@ export class OwnerInquiry {
         if (answer.vote?.accepted === undefined) heard.add(owner);
         return;
       }
-      // A node of release 0.9.0 keeps no votes, and agrees to all.
-      const isGranted = answer.epoch === epoch && answer.vote?.granted !== false;
+      const isGranted = answer.epoch === epoch && answer.vote?.granted === true;
       (isGranted ? heard : refused).add(owner);
     };
     let hasEnded = isOver();

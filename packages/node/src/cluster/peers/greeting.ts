@@ -90,8 +90,7 @@ export class Greeting {
     }
     const reason = failure(Error_Code.WRONG_CLUSTER, refused);
     const wentBack = this.#wentBack.get(theirs.nodeId);
-    // A node of release 0.9.0 does not know `wentBack`. It ends if it is superseded.
-    const superseded = (isSuperseded || wentBack?.beat === 0) && theirs.refused === undefined;
+    const superseded = isSuperseded && theirs.refused === undefined;
     return { hello: cluster.hello({ refused: reason, superseded, knownLife, wentBack }), refused };
   }
 

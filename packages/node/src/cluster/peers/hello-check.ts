@@ -131,7 +131,7 @@ export class HelloCheck {
       return `${who} is not the process that runs under this id already, at ${known.address}: was its data directory copied? ${CURE_OF_COPIES}`;
     }
     if (lives.wentBack(theirs) !== undefined) {
-      return `${who} runs on an older copy of its data, and must recover first. Release 0.10.0 does that by itself. Before that release, stop the node and run \`coterie reclaim\` on its directory`;
+      return `${who} runs on an older copy of its data, and must recover first. It does that by itself`;
     }
     const successor = lives.addressOfLaterLife(theirs);
     if (successor === undefined) return undefined;

@@ -31,8 +31,6 @@ async function readIndex(store: NodeStore, request: ReadIndex): Promise<ReadInde
   const { bucket, generation, linearizable, fields, partitions, keyFrom, keyTo, reverse } = request;
   const { epoch, n, from, to, withSize, view, expiredByMs } = request;
   const { tells, withoutValues, oneOfEachGroup } = request;
-  // A node of release 0.9.0 tries the first format while an index is being built. No shard has that format.
-  if (!request.secondFormat) return create(ReadIndexResultSchema, { unbuilt: partitions });
   // A message to a shard's thread takes the whole memory of a view along.
   const keys = { from: new Uint8Array(keyFrom), to: new Uint8Array(keyTo) };
   const answers = await store.scanIndex({

@@ -64,7 +64,7 @@ export function whyInvalidChanges(request: UpdateRequest): string | undefined {
   if (countedBy && !(request.operationId.length > 0 && Number.isFinite(countedBy.monotonicMs))) {
     return "counted_by needs an operation_id and a finite monotonic_ms";
   }
-  const changes = withoutGuard(request.changes);
+  const { changes } = request;
   if (changes.length === 0) return "the update has no changes";
   // A removal that was looked up may have become several, and may note any number of counters behind all other changes.
   const applied = changes.slice(0, changes.findLastIndex((change) => !isNoted(change)) + 1);
@@ -84,11 +84,6 @@ export function whyInvalidChanges(request: UpdateRequest): string | undefined {
       return "only nodes set expires_at_ms of a change: use ttl_ms of the request";
   }
   return undefined;
-}
-
-/** The SDK of release 0.9.0 sends the guard as the last change. It does nothing. */
-export function withoutGuard(changes: WireChange[]): WireChange[] {
-  return changes.at(-1)?.act.case === "guard" ? changes.slice(0, -1) : changes;
 }
 
 /**
@@ -267,8 +262,6 @@ function intentOf({ path, act }: WireChange): Intent | Invalid {
       if (!act.value)
         return { whyInvalid: "clear is false: set it to true, or leave out the change" };
       return { type: "remove", removal: { type: "all", path } };
-    case "guard":
-      return { whyInvalid: "a guard must be the last change" };
     case undefined:
       return {
         whyInvalid: "this node does not know what a change is to do: the client may be newer",

@@ -20,7 +20,7 @@ import type { AnswerOf, RequestKind } from "../../local/wire/request-kinds.ts";
 import type { RequestTarget, RoutedRequest } from "../key-request.ts";
 import type { RequestRouter } from "../routing/request-router.ts";
 import { withExpiries } from "./change-expiry.ts";
-import { isRemoval, mustLookUp, withoutGuard } from "./data-type-changes.ts";
+import { isRemoval, mustLookUp } from "./data-type-changes.ts";
 import type { RecentIncrements } from "./recent-increments.ts";
 import type { RemovalFinder } from "./removal-finder.ts";
 import type { Send } from "./tally-write.ts";
@@ -71,7 +71,6 @@ export class DataTypeRequests {
 
   async update(request: UpdateRequest, target: RequestTarget): Promise<UpdateResponse | Failure> {
     const { clock, clockCheck, router } = this.#parts;
-    request.changes = withoutGuard(request.changes);
     const nowMs = clockCheck.agreedMs;
     const leftMs = JOIN_MS - Math.max(0, nowMs - (request.begunAtMs || nowMs));
     const joinUntil = {

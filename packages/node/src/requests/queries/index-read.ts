@@ -16,6 +16,4 @@ export interface IndexRead {
   /** As in `IndexScan`, like the next field. */
   readonly keys?: TermRange | undefined;
   readonly oneOfEachGroup?: boolean;
-  /** The home of a linearizable bucket. */
-  readonly home?: string | undefined;
 }

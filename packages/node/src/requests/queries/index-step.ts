@@ -18,7 +18,6 @@ import {
 } from "../../local/wire/index-entries.ts";
 import { type Coverage, coverageOf, type Need } from "./index-coverage.ts";
 import type { IndexRead } from "./index-read.ts";
-import { scanUnordered } from "./scan-unordered.ts";
 import { unindexedKey } from "./unindexed-key.ts";
 
 export type IndexStepParts = CoreWith<"cluster" | "peers" | "ringGossip" | "replicas">;
@@ -37,8 +36,6 @@ type Reply =
   | (ReadIndexResult & {
       readonly lacks: ReadonlySet<number>;
       readonly builtShare: number;
-      /** The keys of the partitions that have no order yet. */
-      readonly unordered?: Entries;
     })
   | string;
 
@@ -75,8 +72,6 @@ export class IndexStep {
   readonly #tellers: (NodeId | undefined)[] = [];
   /** The owners whose answers are among the last entries. Later answers do not change those. */
   #heard: readonly NodeId[] = [];
-  /** False in a query, and after a scan of unordered keys has failed. */
-  #mayScan: boolean;
   readonly #counted = new Map<number | readonly NodeId[], readonly NodeId[]>();
 
   /** `ring` is the view of the regions that count. */
@@ -86,7 +81,6 @@ export class IndexStep {
     this.#ring = ring;
     this.#coverage = coverageOf(ring, read.n, read.r);
     this.#needs = this.#coverage.distinctNeeds;
-    this.#mayScan = isKeyOrder(read.index);
   }
 
   /** Reads about `wanted` entries from the start of the range. */
@@ -95,11 +89,6 @@ export class IndexStep {
     for (;;) {
       const open = this.#needs.filter((need) => this.#answersFor(need) < need.required);
       if (open.length === 0) return this.#entries();
-      const unordered = this.#mayScan ? this.#unorderedOwner(open) : undefined;
-      if (unordered !== undefined) {
-        await this.#scanUnordered(unordered, range, wanted);
-        continue;
-      }
       const hopeless = open.find((need) => this.#isHopeless(need));
       const leftMs = this.#read.deadlineMs - clock.monotonicMs();
       if (hopeless !== undefined || leftMs < 1) return this.#failure(hopeless ?? open[0]!);
@@ -157,33 +146,6 @@ export class IndexStep {
     return counted;
   }
 
-  /** An owner that has not ordered the keys of a partition for which the others are too few. */
-  #unorderedOwner(open: readonly Need[]): NodeId | undefined {
-    for (const need of open.filter((each) => this.#isHopeless(each, this.#slow))) {
-      for (const node of need.primaries) {
-        const reply = this.#replies.get(node);
-        if (typeof reply === "object" && reply.unbuilt.includes(need.partition)) return node;
-      }
-    }
-    return undefined;
-  }
-
-  /** Lets such an owner count all the same, by reading its rows. */
-  async #scanUnordered(node: NodeId, range: TermRange, wanted: number): Promise<void> {
-    const reply = this.#replies.get(node) as Exclude<Reply, string>;
-    const asked = {
-      node,
-      epoch: this.#ring.record.epoch,
-      partitions: reply.unbuilt,
-      range,
-      wanted,
-    };
-    const unordered = await scanUnordered(this.#parts, this.#read, asked);
-    const lacks = new Set(reply.recovering);
-    if (unordered === undefined) this.#mayScan = false;
-    else this.#replies.set(node, { ...reply, unordered, unbuilt: [], lacks });
-  }
-
   /** Asks all owners how far they are, and how much they hold. */
   async survey(): Promise<Survey> {
     const { needs, partitionsOf } = this.#coverage;
@@ -212,9 +174,8 @@ export class IndexStep {
     return answers;
   }
 
-  /** With `slow`, these owners are not counted on. */
-  #isHopeless(need: Need, slow?: ReadonlySet<NodeId>): boolean {
-    const unheard = need.primaries.filter((node) => !this.#replies.has(node) && !slow?.has(node));
+  #isHopeless(need: Need): boolean {
+    const unheard = need.primaries.filter((node) => !this.#replies.has(node));
     return this.#answersFor(need) + unheard.length < need.required;
   }
 
@@ -303,7 +264,6 @@ export class IndexStep {
       if (reply.unindexedRow) return unindexedKey(this.#read.name, reply.unindexedRow);
       if (reply.lacks.size < this.#coverage.partitionsOf.get(node)!.length) heard.push(node);
       answers.push({ entries: entriesIn(reply, node), bound: reply.bound });
-      if (reply.unordered !== undefined) answers.push(reply.unordered);
     }
     this.#heard = heard;
     this.#counted.clear();
@@ -351,7 +311,7 @@ export class IndexStep {
       const builtShare = shares.sort((a, b) => b - a)[Math.max(1, required - possible) - 1]!;
       const done = `about ${Math.floor(100 * builtShare)} % is done. Try again later`;
       const sentence = isListing
-        ? `the nodes are still ordering the keys of ${subject}, which needs release 0.10.0 on them: ${done}`
+        ? `the nodes are still ordering the keys of ${subject}: ${done}`
         : `${subject} is not built yet: ${done}. "coterie bucket show ${index.bucket}" shows the progress`;
       return {
         ...failure(Error_Code.UNAVAILABLE, sentence, { retryAfterMs: RETRY_AFTER_MS }),

@@ -8,8 +8,10 @@ import {
 } from "@coterie/shard-engine";
 import { Error_Code, type IndexMatch } from "@coterie/wire";
 import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";
-import type { KeyFilter } from "../list-keys.ts";
 import { ABSENT, bytesOf, matchOf, type NamedRow, type PageReader } from "./page-reader.ts";
+
+/** Whether the caller may know of a key of the bucket. */
+export type KeyFilter = (key: Uint8Array, group: Uint8Array | undefined) => boolean;
 
 interface ListingRequest {
   /** The positions that are left. */

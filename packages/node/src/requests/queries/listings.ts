@@ -17,10 +17,9 @@ import { droppedBucket, whyInvalidBucketName } from "../../local/wire/bucket.ts"
 import { type Failure, failure, isFailure } from "../../local/wire/failure.ts";
 import { PAGE_ENTRIES, rangeOf, whyInvalidRange } from "../../local/wire/range.ts";
 import { KEY_BYTES_MAX, whyInvalidQuorum } from "../../local/wire/request-checks.ts";
-import type { KeyFilter } from "../list-keys.ts";
 import type { RequestPath } from "../serve.ts";
 import { bindToGeneration } from "../target-resolver.ts";
-import { edgeOfGroup, ListingPage } from "./listing-page.ts";
+import { edgeOfGroup, type KeyFilter, ListingPage } from "./listing-page.ts";
 import { PageReader, type PageReaderParts } from "./page-reader.ts";
 import { bucketNamed, type QueriedBucket } from "./queried-bucket.ts";
 

@@ -151,7 +151,6 @@ export class PageReader {
         ? clockCheck.earliestMs
         : Math.max(0, clockCheck.clusterMs - FRESHLY_EXPIRED_MS),
       deadlineMs,
-      home: isOrdinary(bucket) ? undefined : bucket.home,
       ...options,
       // Only a get stores what it returns on further replicas.
       ...(request.monotonic && isOrdinary(bucket) && { rows: undefined }),

@@ -1,13 +1,7 @@
 // Quorum buckets and linearizable buckets share the code that forwards requests, lists keys and copies partitions.
 import { decodeUtf8, encodeUtf8 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
-import {
-  create,
-  Error_Code,
-  GetRequestSchema,
-  ListKeysRequestSchema,
-  PutRequestSchema,
-} from "@coterie/wire";
+import { create, GetRequestSchema, ListRequestSchema, PutRequestSchema } from "@coterie/wire";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { Scenario } from "../../../src/scenario/scenario.ts";
 
@@ -44,16 +38,15 @@ describe.each(["story", "linearizable"])("in the bucket %s", (bucket) => {
 
   async function pagesAt(node: string, limit: number) {
     const pages: string[][] = [];
-    for (let partition = 0; partition < PARTITIONS; partition++) {
-      let from: Uint8Array = new Uint8Array();
-      do {
-        const request = create(ListKeysRequestSchema, { bucket, partition, from, limit });
-        const page = await until(clientsOf(node).listKeys(request));
-        if (isFailure(page)) throw new Error(page.message);
-        pages.push(page.keys.map((key) => decodeUtf8(key)));
-        from = page.next;
-      } while (from.length > 0);
-    }
+    let after: Uint8Array = new Uint8Array();
+    do {
+      const page = await until(
+        clientsOf(node).list(create(ListRequestSchema, { bucket, after, limit })),
+      );
+      if (isFailure(page)) throw new Error(page.message);
+      pages.push(page.matches.map(({ entry }) => decodeUtf8(entry!.key)));
+      after = page.next;
+    } while (after.length > 0);
     return pages;
   }
 
@@ -62,13 +55,6 @@ describe.each(["story", "linearizable"])("in the bucket %s", (bucket) => {
     const pages = await pagesAt("n1", 3);
     expect(pages.flat().sort()).toEqual(keys);
     expect(Math.max(...pages.map(({ length }) => length))).toBe(3);
-  });
-
-  test("a listing of a partition that does not exist is refused", async () => {
-    const request = create(ListKeysRequestSchema, { bucket, partition: PARTITIONS });
-    expect(await until(clientsOf("n1").listKeys(request))).toMatchObject({
-      code: Error_Code.INVALID,
-    });
   });
 
   test.each(["n1", "n2", "n3"])(
@@ -92,6 +78,7 @@ describe.each(["story", "linearizable"])("in the bucket %s", (bucket) => {
       expect(await scenario.changeRing("n3", change)).toBe("done");
       while (scenario.cluster.ring.record.change !== undefined) await scenario.run(250);
     }
-    expect((await pagesAt("n4", 0)).flat().sort()).toEqual(keys);
+    const { rows, linearizableKeys = 0 } = await until(scenario.machine("n4").stats());
+    expect(rows + linearizableKeys).toBe(keys.length);
   });
 });

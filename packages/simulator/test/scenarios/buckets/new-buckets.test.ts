@@ -9,7 +9,7 @@ import {
   ExplainKeyRequestSchema,
   GetRequestSchema,
   Level,
-  ListKeysRequestSchema,
+  ListRequestSchema,
   type PeerCall,
   PutRequestSchema,
   ReadClusterBackupRequestSchema,
@@ -79,8 +79,8 @@ it("a node behind a cut neither creates a bucket nor calls its keys absent, and 
   s.splitNetwork(["n1", "n2"], ["n3", "n4", "n5"]);
   await s.run(8_000);
   expect(await done(define("n3", { mode: LWW, ttlMs: 60_000 }))).toMatchObject({ mode: LWW });
-  const listing = create(ListKeysRequestSchema, { bucket: "carts" });
-  const calls = [put("n1"), get("n1"), define("n1"), node("n1").clients.listKeys(listing)];
+  const listing = create(ListRequestSchema, { bucket: "carts" });
+  const calls = [put("n1"), get("n1"), define("n1"), node("n1").clients.list(listing)];
   const why = "n1 cannot reach n3, n4, n5: start the owners that are down, or repair the network";
   expect(await done(Promise.all(calls))).toMatchObject(Array(4).fill(saying(UNAVAILABLE, why)));
   expect([bucketAt("n1"), votesAt("n1")]).toEqual([undefined, []]);

@@ -90,7 +90,7 @@ describe("after an upgrade was finalized", () => {
     void scenario.machine("n4").start();
     await scenario.run(3_000);
     expect(refusals).toContainEqual(
-      expect.stringMatching(/^node n4 .* its cluster needs release 0\.10\.0 or newer/),
+      expect.stringMatching(/^node n4 .* its cluster needs release 0\.11\.0 or newer/),
     );
     expect(scenario.machine("n4").storageNode?.ring).toBeUndefined();
     await install(scenario, NEW, "n4");

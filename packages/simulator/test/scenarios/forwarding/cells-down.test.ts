@@ -1,12 +1,6 @@
 import type { Store } from "@coterie/client/core";
-import { decodeUtf8, type NodeId } from "@coterie/core";
-import { isFailure } from "@coterie/node";
-import {
-  create,
-  type GetStatusResponse,
-  type GetTopologyResponse,
-  ListKeysRequestSchema,
-} from "@coterie/wire";
+import type { NodeId } from "@coterie/core";
+import type { GetStatusResponse } from "@coterie/wire";
 import { afterEach, describe, expect, it } from "vitest";
 import { createBucket } from "../../../src/clients/create-bucket.ts";
 import { QUORUMS } from "../../../src/clients/harness.ts";
@@ -39,65 +33,6 @@ async function lose(...nodes: string[]): Promise<void> {
   scenario.crash(...nodes);
   await scenario.run(15_000);
 }
-
-/** What a client gets that takes this node for a primary of every partition. */
-async function listedAt(id: NodeId, bucket: string): Promise<string[] | string> {
-  const keys: string[] = [];
-  for (let partition = 0; partition < PARTITIONS; partition++) {
-    let from: Uint8Array = new Uint8Array();
-    do {
-      const request = create(ListKeysRequestSchema, { bucket, partition, from });
-      const page = await done(node(id).clients.listKeys(request));
-      if (isFailure(page)) return page.message;
-      keys.push(...page.keys.map(decodeUtf8));
-      from = page.next;
-    } while (from.length > 0);
-  }
-  return keys.sort();
-}
-
-describe("for a client that knows no cells", () => {
-  it("a node that owns nothing lists keys that one primary has missed, of both kinds of bucket", async () => {
-    await begin({ nodes: 10, owners: 9 });
-    const accounts = store.bucket<number>("accounts", { mode: "linearizable" });
-    await lose("n1", "n4", "n7");
-    await putAll();
-    await done(Promise.all(KEYS.map((key) => accounts.put(key, 1))));
-    expect(await listedAt("n10", "prices")).toEqual(KEYS);
-    expect(await listedAt("n10", "accounts")).toEqual(KEYS);
-  });
-
-  it("a node lists partitions of several pages, with the N of their bucket", async () => {
-    await begin({
-      nodes: 6,
-      bucket: { n: 1, r: 1, w: 1, rMin: 1, wMin: 1, mode: "lww" },
-      partitions: PARTITIONS,
-    });
-    const many = Array.from({ length: 4_400 }, (_, i) => `k${i}`).sort();
-    await done(
-      store.bucket("story", { mode: "lww" }).putMany(many.map((key) => ({ key, value: 1 }))),
-    );
-    expect(await listedAt("n1", "story")).toEqual(many);
-  });
-
-  it("a node refuses to list a partition of which only one primary answers", async () => {
-    await begin();
-    await putAll();
-    await lose("n5", "n6");
-    expect(String(await listedAt("n1", "prices"))).toMatch(/only 1 of the primaries .* and 2 must/);
-  });
-
-  it("the topology names only one silent owner, as long as each cell lacks at most one", async () => {
-    await begin();
-    const owners = (knowsCells: boolean) =>
-      (node("n1").clients.topology(knowsCells) as GetTopologyResponse).owners.map(({ id }) => id);
-    await lose(...ONE_OF_EACH);
-    expect(owners(false)).toEqual(["n1", "n2", "n3", "n4", "n5", "n8", "n9"]);
-    expect(owners(true)).toHaveLength(9);
-    await lose("n8");
-    expect(owners(false)).toHaveLength(9);
-  });
-});
 
 describe("while one node of each cell is down", () => {
   it("a strict read of a bucket that does not exist finds nothing, and creates no bucket", async () => {

@@ -1,13 +1,6 @@
 // Indexes of which several fields lead into lists.
-import { encodeUtf8, LOWEST_RUNNING_LEVEL } from "@coterie/core";
-import { FEATURE_LEVEL } from "@coterie/hash-ring/internal";
-import {
-  create,
-  Encoding,
-  Error_Code,
-  ExplainKeyRequestSchema,
-  PutRequestSchema,
-} from "@coterie/wire";
+import { encodeUtf8 } from "@coterie/core";
+import { create, Encoding, Error_Code, PutRequestSchema } from "@coterie/wire";
 import { afterEach, expect, it } from "vitest";
 import { Scenario, type ScenarioOptions } from "../../../src/scenario/scenario.ts";
 import { IndexedBucket, type MODES } from "./indexed-bucket.ts";
@@ -86,31 +79,3 @@ it("a query names a key with too many combinations, until that key is changed", 
   await orders.put("n1", { "g/huge": { a: range(200), b: 0 } }, { w: 3 });
   expect(await orders.find("n2", { equals: ["1"] })).toBe("g/huge k");
 });
-
-it.each(["lww", "linearizable"] as const)(
-  "an index from before the upgrade gets the entries by itself, once the upgrade is finalized (%s)",
-  async (mode) => {
-    await begin(mode, { featureLevel: LOWEST_RUNNING_LEVEL });
-    await orders.open("n1", BY_ITEM);
-    await orders.put("n1", ORDERS);
-    for (const { id } of scenario.cluster.nodes) {
-      scenario.crash(id);
-      scenario.machine(id).featureLevel = FEATURE_LEVEL;
-      await scenario.start(id);
-      await scenario.run(2_000);
-    }
-    // The scrub after a start would find the lacking entries too.
-    await scenario.run(120_000);
-    expect(await orders.find("n2", MILK)).toBe("");
-    const two = create(ExplainKeyRequestSchema, { bucket: orders.name, key: encodeUtf8("two") });
-    const expectExplained = async (index: object) =>
-      expect(await orders.until(orders.at("n1").operators.explain(two))).toMatchObject({
-        replicas: Array(3).fill({ indexes: [index] }),
-      });
-    await expectExplained({ terms: [], whyNone: expect.stringContaining("upgrade finalize") });
-    await orders.until(orders.at("n1").operators.upgrades.finalize());
-    await scenario.run(3_000);
-    expect(await orders.find("n2", MILK)).toBe("one two");
-    await expectExplained({ terms: ['["milk",3]'], whyNone: "" });
-  },
-);

@@ -264,11 +264,3 @@ it("the row of a deleted key keeps none of its numbers", async () => {
   expect(await attempt({ sinceVersion, retry: true })).toMatchObject(doubt);
   expect(await stored()).toMatchObject({ kind: "absent" });
 });
-
-it("below feature level 10, an increment is refused with the reason", async () => {
-  await begin({ featureLevel: 9 });
-  await done(numbers.put("k", 1));
-  const refusal = { code: "INVALID", message: expect.stringContaining("upgrade finalize") };
-  expect(await told(numbers.increment("k"))).toMatchObject(refusal);
-  expect(await stored()).toMatchObject({ value: 1 });
-});

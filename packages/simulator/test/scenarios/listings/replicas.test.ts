@@ -1,6 +1,7 @@
 import { serialize } from "node:v8";
 import { encodeUtf8 } from "@coterie/core";
 import type { AnySpace, OrderedTransaction } from "@coterie/shard-engine";
+import { create, ListRequestSchema } from "@coterie/wire";
 import { afterEach, describe, expect, it } from "vitest";
 import { orError } from "../../../src/clients/single-writes.ts";
 import type { Message } from "../../../src/recording/messages.ts";
@@ -104,7 +105,7 @@ describe.each(["siblings", "lww", "linearizable"] as const)("in a %s bucket", (m
     expect(paged).toEqual(wanted);
   });
 
-  it("keys that an earlier release has written are listed before and after the nodes have ordered them", async () => {
+  it("keys that an earlier release has written are listed as soon as the nodes have ordered them", async () => {
     await begin(mode);
     const { scenario } = listed;
     const keys = await listed.fill(600);
@@ -120,12 +121,12 @@ describe.each(["siblings", "lww", "linearizable"] as const)("in a %s bucket", (m
       disk.commitMs = 300;
     }
     await scenario.start("n1", "n2", "n3");
-    // Without the order, the nodes find the keys among all rows, and get each.
     const list = async () =>
       expect(await listed.names({ reverse: true })).toEqual(keys.toReversed());
-    scenario.machine("n3").pause();
-    expect((await costOf(list)).gets).toBeGreaterThanOrEqual(keys.length);
-    scenario.machine("n3").resume();
+    const request = create(ListRequestSchema, { bucket: listed.raw.name });
+    const early = await listed.done(scenario.machine("n1").storageNode!.clients.list(request));
+    expect(early).toMatchObject({ message: expect.stringContaining("still ordering the keys") });
+    await list();
     await scenario.run(60_000);
     expect((await costOf(list)).gets).toBe(0);
   });

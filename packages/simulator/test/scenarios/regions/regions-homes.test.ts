@@ -6,7 +6,7 @@ import {
   create,
   Error_Code,
   ExplainKeyRequestSchema,
-  ListKeysRequestSchema,
+  ListRequestSchema,
   Regions,
 } from "@coterie/wire";
 import { afterEach, expect, it } from "vitest";
@@ -193,18 +193,12 @@ it.each(["us", "all"])(
   },
 );
 
-it("ListKeys at a node outside the home lists the keys of the home", async () => {
-  const partitions = 16;
-  await begin({ ...TWO, partitions }, "us");
+it("a node outside the home lists the keys of the home", async () => {
+  await begin(TWO, "us");
   const { clients } = s.machine("eu1").storageNode!;
-  const listed: string[] = [];
-  for (let partition = 0; partition < partitions; partition++) {
-    const request = create(ListKeysRequestSchema, { bucket: BUCKET.name, partition });
-    const page = await done(clients.listKeys(request));
-    if (isFailure(page)) throw new Error(page.message);
-    listed.push(...page.keys.map(decodeUtf8));
-  }
-  expect(listed.sort()).toEqual(KEYS);
+  const page = await done(clients.list(create(ListRequestSchema, { bucket: BUCKET.name })));
+  if (isFailure(page)) throw new Error(page.message);
+  expect(page.matches.map(({ entry }) => decodeUtf8(entry!.key))).toEqual(KEYS);
 });
 
 it("a backup has the keys of a far home, and its rows are restored in every region", async () => {

@@ -1,15 +1,8 @@
 import { counter, type LiveKey, type Store, set } from "@coterie/client/core";
 import { encodeUtf8 } from "@coterie/core";
 import { keyToken } from "@coterie/hash-ring/internal";
-import { encodeRowKey, partitionOfRow, rowsOnDisk, tokenOf } from "@coterie/shard-engine";
-import {
-  create,
-  Error_Code,
-  GetRequestSchema,
-  ListKeysRequestSchema,
-  type ListKeysResponse,
-  PutRequestSchema,
-} from "@coterie/wire";
+import { encodeRowKey, rowsOnDisk, tokenOf } from "@coterie/shard-engine";
+import { create, Error_Code, GetRequestSchema, PutRequestSchema } from "@coterie/wire";
 import { afterEach, describe, expect, it } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { orError } from "../../../src/clients/single-writes.ts";
@@ -221,29 +214,5 @@ describe("the listing of a bucket", () => {
     );
     expect([await done(lww().clear({ prefix: "a" })), await done(lww().clear())]).toEqual([3, 6]);
     expect(await done(all(lww().keys()))).toEqual([]);
-  });
-
-  it("names a group once, and fails for a client that would miss it", async () => {
-    await fill();
-    const { partitions } = node("n1").clients.topology() as { partitions: number };
-    const partition = partitionOfRow(encodeRowKey("b", G, 0, G), partitions);
-    const list = (fields: object) =>
-      done(
-        node("n1").clients.listKeys(
-          create(ListKeysRequestSchema, { bucket: "b", partition, ...fields }),
-        ),
-      );
-    const whole = (await list({ withGroups: true })) as ListKeysResponse;
-    const groups: Uint8Array[] = [];
-    let from: Uint8Array = new Uint8Array(0);
-    do {
-      const page = (await list({ withGroups: true, limit: 1, from })) as ListKeysResponse;
-      groups.push(...page.groups);
-      from = page.next;
-    } while (from.length > 0);
-    expect(groups).toEqual(whole.groups);
-    expect(groups.filter(([first]) => first === G[0])).toHaveLength(1);
-    expect(await list({})).toMatchObject(saying(Error_Code.INVALID, "would miss"));
-    expect(await list({ bucket: "other" })).toMatchObject({ keys: [] });
   });
 });

@@ -66,7 +66,6 @@ class Partition {
       epoch: 1,
       patienceMs: 0,
       readPatienceMs: 0,
-      notesRefusals: true,
       read: none,
       take: none,
       isLeaderLate: () => false,

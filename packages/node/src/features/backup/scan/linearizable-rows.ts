@@ -23,15 +23,14 @@ import {
 } from "@coterie/shard-engine";
 import { IntervalClock } from "@coterie/vector-clock";
 import { encodeVersions, isOfUndo } from "@coterie/versions";
-import { create, ScanLinearizableKeysSchema } from "@coterie/wire";
+import { create, type ScanLinearizableKeysResult, ScanLinearizableKeysSchema } from "@coterie/wire";
 import { rowInGeneration } from "../../../cluster/buckets/bucket-of-row.ts";
 import type { Core } from "../../../cluster/core/core.ts";
 import type { Cluster } from "../../../cluster/peers/cluster.ts";
 import { AS_TRANSFER } from "../../../cluster/peers/transfer-window.ts";
 import { RowSizes } from "../../../cluster/replicas/row-sizes.ts";
-import type { AskInEpochParts } from "../../../cluster/ring/installed/ask-in-epoch.ts";
+import { type AskInEpochParts, askInEpoch } from "../../../cluster/ring/installed/ask-in-epoch.ts";
 import type { LinearizableBuckets } from "../../../linearizable/linearizable-buckets.ts";
-import { scanReplicas } from "../../../linearizable/list-at-home.ts";
 import { isNotNow, type NotNow, notNow } from "../common/setback.ts";
 import type { EarlyJournals } from "./early-journals.ts";
 import type { MergedRow } from "./merged-rows.ts";
@@ -281,21 +280,26 @@ export class LinearizableRows {
     const asksAll = isLost || (needsAll && primaries.length === all!.length);
     if (!asksAll) primaries.push(...all!.filter((id) => unread.has(id)));
     const needed = isLost ? primaries.length : LINEARIZABLE_RULES.sourcesNeeded(primaries, n);
-    // One replica sends the states of a base. If they are not known, keys are read one by one.
-    const scanAt = (node: NodeId) => {
+    const pages: ScanLinearizableKeysResult[] = [];
+    const obstacles: string[] = [];
+    const ask = async (node: NodeId): Promise<void> => {
+      // One replica sends the states of a base. If they are not known, keys are read one by one.
       const ballots = !isLost && (base === undefined || node !== primaries[0]);
-      return create(ScanLinearizableKeysSchema, { epoch, partition, n, home, from, ballots });
+      const scan = create(ScanLinearizableKeysSchema, { epoch, partition, n, home, from, ballots });
+      const asked = await askInEpoch(this.#parts, node, "scanLinearizableKeys", scan, AS_TRANSFER);
+      if (asked.type === "answer") pages.push(asked.value);
+      else obstacles.push(`${node}: ${asked.reason}`);
     };
     const required = asksAll ? primaries.length : needed;
-    const { pages, obstacle } = await scanReplicas(
-      this.#parts,
-      scanAt,
-      primaries,
-      required,
-      AS_TRANSFER,
-    );
+    const unasked = [...primaries];
+    while (pages.length < required && unasked.length > 0)
+      await Promise.all(unasked.splice(0, required - pages.length).map(ask));
     const lacksPrimary = needsAll && (pages.length < all!.length || phase !== "stable");
-    return { pages, obstacle: pages.length < needed ? obstacle : undefined, lacksPrimary };
+    return {
+      pages,
+      obstacle: pages.length < needed ? obstacles.join("; ") : undefined,
+      lacksPrimary,
+    };
   }
 
   /**

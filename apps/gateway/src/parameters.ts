@@ -188,7 +188,7 @@ export function quorumOf(
   return { level, regions, strict: strict || undefined, monotonic };
 }
 
-/** It has only the bounds that are given, because a clear refuses one that is undefined. */
+/** It has only the bounds that are given, because the SDK may refuse one that is undefined. */
 export function selectionOf(asked: Asked<typeof SELECTION>): KeyRange {
   if (asked.group !== undefined && asked.groupPrefix !== undefined)
     throw invalid("pass group or groupPrefix, not both");

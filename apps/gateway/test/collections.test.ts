@@ -122,7 +122,11 @@ describe("listings", () => {
     ["keys?group=g&after=a&afterGroup=g", {}, "for a whole bucket"],
     ["keys", { "coterie-bookmark": "new" }, "needs the parameter group"],
     ["size?limit=1", {}, "no parameter"],
-    ["count?from=b&to=a", {}, "from"],
+    ["keys?groupPrefix=", {}, "groupPrefix"],
+    ["count?groupPrefix=", {}, "groupPrefix"],
+    ["groups?prefix=", {}, "prefix"],
+    ["keys?group=", {}, "group"],
+    ["keys?groupPrefix=g&after=a", {}, "afterGroup"],
   ])("%s %j is refused", async (rest, headers, words) => {
     const { json } = await world.one.send(`GET lww/${rest}`, headers);
     expect(json).toMatchObject({ status: 400, detail: expect.stringContaining(words) });

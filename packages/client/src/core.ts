@@ -107,6 +107,7 @@ export type {
   KeyRange,
   KeysOptions,
   KeysSize,
+  ListingStart,
   LiveGroup,
 } from "./ranges/key-range.ts";
 export type { LiveKey } from "./ranges/live-keys.ts";

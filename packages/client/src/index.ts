@@ -73,6 +73,7 @@ export {
   type LinearizableOptions,
   type LinearizablePutOptions,
   type LinearizableWriteOptions,
+  type ListingStart,
   type LiveGroup,
   type LiveKey,
   type Lock,

@@ -16,7 +16,7 @@ import { CliError } from "../cli-error.ts";
 import { onUserFiles } from "../data-files.ts";
 import { addReadOptions } from "../shared/connection/consistency-options.ts";
 import { groupOption, inGroup } from "../shared/connection/group-option.ts";
-import { groupPrefixOption } from "../shared/connection/range-options.ts";
+import { groupPrefixOption, groupsOf } from "../shared/connection/range-options.ts";
 import { withExistingBucket } from "../shared/connection/with-store.ts";
 import { moment, momentInWords } from "../shared/input/moment.ts";
 import { notEmpty } from "../shared/input/not-empty.ts";
@@ -153,8 +153,8 @@ function fromCluster(
   return withExistingBucket(options, name, (bucket, info) => {
     if (options.snapshot ?? info.mode === "linearizable")
       return fromCut(terminal, info, options, write);
-    const { concurrency, r, group, groupPrefix } = options;
-    const asked = { ...callOptionsOf(options), r, concurrency, groupPrefix };
+    const { concurrency, r, group } = options;
+    const asked = { ...callOptionsOf(options), ...groupsOf(options), r, concurrency };
     return write({
       info,
       isLive: true,

@@ -84,9 +84,9 @@ async function hasTextKeys(
   type: KeyType,
 ): Promise<boolean> {
   for (const place of [inGroup(bucket, first), bucket]) {
-    // The empty prefix leaves out the keys without a group, which would come first and fill the sample.
-    const groupPrefix = place === bucket ? "" : undefined;
-    for await (const { key } of place.keys({ ...read, groupPrefix, limit: SAMPLED_KEYS })) {
+    // It begins at the lowest group, because the keys without a group would come first and fill the sample.
+    const start = place === bucket ? { afterGroup: "\0", after: "\0" } : {};
+    for await (const { key } of place.keys({ ...read, ...start, limit: SAMPLED_KEYS })) {
       if (SORTABLE.test(key)) return false;
       if (sortablePart(key, type) !== undefined) return true;
     }

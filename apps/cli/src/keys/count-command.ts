@@ -1,7 +1,11 @@
 import type { Command } from "@commander-js/extra-typings";
 import { addReadOptions } from "../shared/connection/consistency-options.ts";
 import { groupOption, inGroup } from "../shared/connection/group-option.ts";
-import { addBoundOptions, addPagedClusterOptions } from "../shared/connection/range-options.ts";
+import {
+  addBoundOptions,
+  addPagedClusterOptions,
+  groupsOf,
+} from "../shared/connection/range-options.ts";
 import { withExistingBucket } from "../shared/connection/with-store.ts";
 import { print, printJson, type Terminal } from "../shared/output/terminal.ts";
 import { withProgress } from "../shared/transfer/transfer-bar.ts";
@@ -18,10 +22,18 @@ export function define(command: Command, terminal: Terminal): void {
     .addOption(groupOption("only the keys of this group"))
     .option("--bytes", "also add up the bytes of the keys and their values");
   addPagedClusterOptions(addReadOptions(own)).action(async (name, options) => {
-    const { group, from, to, prefix, groupPrefix, r } = options;
+    const { group, from, to, prefix, r } = options;
     const counted = await withExistingBucket(options, name, (whole) =>
       withProgress(terminal, options, async (onProgress): Promise<Counted> => {
-        const asked = { ...callOptionsOf(options), from, to, prefix, groupPrefix, r, onProgress };
+        const asked = {
+          ...callOptionsOf(options),
+          ...groupsOf(options),
+          from,
+          to,
+          prefix,
+          r,
+          onProgress,
+        };
         const bucket = inGroup(whole, group);
         return options.bytes ? bucket.size(asked) : { keys: await bucket.count(asked) };
       }),

@@ -2,6 +2,7 @@ import type { Command } from "@commander-js/extra-typings";
 import { addReadOptions } from "../shared/connection/consistency-options.ts";
 import { addPagedClusterOptions, limitOption } from "../shared/connection/range-options.ts";
 import { withExistingBucket } from "../shared/connection/with-store.ts";
+import { notEmpty } from "../shared/input/not-empty.ts";
 import { jsonLine } from "../shared/output/json-line.ts";
 import { keyToJson } from "../shared/output/key-value-text.ts";
 import type { Terminal } from "../shared/output/terminal.ts";
@@ -11,13 +12,13 @@ import { noteNextPage, printNames, showPage, write } from "./listed-page.ts";
 export function define(command: Command, terminal: Terminal): void {
   const own = command
     .argument("<bucket>")
-    .option("--prefix <text>", "groups that begin with it")
+    .option("--prefix <text>", "groups that begin with it", notEmpty)
     .option("--after <name>", "go on after this group, the last of the page before")
     .option("--reverse", "the highest name first")
     .addOption(limitOption("groups"));
   addPagedClusterOptions(addReadOptions(own)).action(async (name, options) => {
     const { reverse, prefix, limit, after, r, json } = options;
-    const range = { reverse, prefix, limit, after };
+    const range = { reverse, ...(prefix && { prefix }), limit, after };
     const last = await withExistingBucket(options, name, (bucket) =>
       showPage(
         limit,

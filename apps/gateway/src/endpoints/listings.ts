@@ -123,7 +123,12 @@ export const listGroups = endpoint({
   answer: (asked, { buckets, caller, lasts, roomForPage }) =>
     buckets.use(asked, caller, async (bucket) => {
       const { prefix, after, reverse, limit = 100, r } = asked;
-      const range = { prefix, after: after || undefined, reverse, limit: limit + 1 };
+      const range = {
+        ...(prefix !== undefined && { prefix }),
+        after: after || undefined,
+        reverse,
+        limit: limit + 1,
+      };
       const read = { r, ...quorumOf(asked, bucket, "r") };
       await roomForPage();
       const groups = await Array.fromAsync(

@@ -3,7 +3,6 @@ import type { Operation } from "../attempts/operation.ts";
 import { CoterieError } from "../coterie-error.ts";
 import { mapConcurrently } from "../map-concurrently.ts";
 import { Write } from "../messages/write.ts";
-import { refuse } from "../options/option-checks.ts";
 import type { ClearOptions } from "../ranges/key-range.ts";
 import { liveEntries } from "../ranges/live-keys.ts";
 import type { ScanParts } from "../ranges/pages.ts";
@@ -13,18 +12,6 @@ import { typedDeletes } from "../writes/write-steps.ts";
 
 /** Deletes what `clear` has read. Returns false if it has left the key as it is. */
 export type Remove = (write: Write, read: RawRead) => Promise<unknown>;
-
-/** A variable that is empty or unset by mistake must not select all keys. */
-export function checkBoundsOfClear(options: ClearOptions): void {
-  for (const name of ["prefix", "groupPrefix", "from", "to", "after"] as const) {
-    if (name in options && (options[name] === undefined || options[name]?.length === 0))
-      refuse(
-        name,
-        options[name] && "",
-        "a key or its beginning. To delete without this bound, leave it out",
-      );
-  }
-}
 
 /**
  * Deletes every live key and returns their number. Each delete is based on a read, so later writes stay. In a bucket

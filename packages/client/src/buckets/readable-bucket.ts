@@ -33,7 +33,7 @@ import { printedBriefly, printedWithValues } from "../values/printed.ts";
 import type { RawRead } from "../values/raw-value.ts";
 import { andThen, type ListOptions, shown, shownInList } from "../values/shown.ts";
 import type { ValueCodec } from "../values/value-codec.ts";
-import { checkBoundsOfClear, clearBucket, type Remove } from "./clear-bucket.ts";
+import { clearBucket, type Remove } from "./clear-bucket.ts";
 import { KEY, PAGE, type WatchOptions, watch } from "./watch.ts";
 
 /** A bucket or one of its groups, as one program has opened it. */
@@ -280,7 +280,6 @@ export abstract class ReadableBucket<
    */
   async clear(options: Without<ClearOptions, No> = {} as never): Promise<number> {
     const taken = this.#scope.gate.take("clear", options);
-    checkBoundsOfClear(options);
     return clearBucket(this.#scope, this.#reader.remove, taken);
   }
 

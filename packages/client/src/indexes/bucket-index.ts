@@ -126,7 +126,7 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
       reverse,
       isQuery: true,
     };
-    let after = cursor === undefined ? undefined : decodeCursor(cursor, scope);
+    let after = cursor === undefined ? undefined : decodeCursor(cursor, scope).after;
     const entries: E[] = [];
     let bytes = 0;
     const left = kvClient.sender.timeLeft(taken);
@@ -151,7 +151,7 @@ export class BucketIndex<E, Query = IndexQuery, No extends string = never> {
           `a query of index "${this.name}" had found ${entries.length} of ${limit} keys when its time ran out: raise timeoutMs, or lower the limit`,
         );
     }
-    return printedWithValues({ entries, next: after && encodeCursor(after, scope) });
+    return printedWithValues({ entries, next: after && encodeCursor({ after }, scope) });
   }
 
   /** Every key that matches, in the order of the fields. It reads only as fast as the caller takes the entries. */

@@ -72,11 +72,11 @@ export function rangeFields(
   };
 }
 
-/** An empty `to` or `after` is refused. Nodes would take it for no bound, and `clear` would delete everything. */
+/** Nodes take an empty bound for none. But no key is below the empty one, so such a `to` must select nothing. */
 function boundOf(options: PageOptions, name: Bound): Uint8Array {
   const bound = options[name];
-  if (bound === undefined || (bound?.length === 0 && (name === "from" || name === "prefix")))
-    return NOTHING;
+  if (bound === undefined) return NOTHING;
+  if (bound?.length === 0 && name !== "after") return name === "to" ? Uint8Array.of(0) : NOTHING;
   try {
     return keyBytes(bound);
   } catch (cause) {

@@ -27,15 +27,16 @@ const INCREMENT = [
 ];
 const NOT_IN_BASIS = [...EXPIRY, ...CONDITIONS, "bookmark"];
 const BOUNDS = ["from", "to"];
-const SELECTED = [...BOUNDS, "prefix", "groupPrefix", "after", "afterGroup"];
+const SELECTED = [...BOUNDS, "prefix", "groupPrefix"];
+const LISTED = [...SELECTED, "after", "afterGroup", "reverse", "limit", "concurrency"];
 const ORDER = [...BOUNDS, "prefix", "after", "cursor", "reverse", "limit", "bytesMax"];
 const PAGE = [...LIMITS, "level", "strict", "regions", "r", ...ORDER];
 const CODEC = ["schema", "encoding", "definition", "mode", "defaults", "indexes"];
 const WAIT = [...LIMITS, "waitMs", "onWait", "onRenew"];
 
 const listings = (read: readonly string[]) => ({
-  entries: [...read, ...SELECTED, "reverse", "limit", "concurrency", "onUnreadable"],
-  keys: [...read, ...SELECTED, "reverse", "limit", "concurrency"],
+  entries: [...read, ...LISTED, "onUnreadable"],
+  keys: [...read, ...LISTED],
   groups: [...read, "prefix", "after", "reverse", "limit"],
   count: [...read, ...SELECTED, "onProgress"],
   size: [...read, ...SELECTED, "onProgress"],
@@ -168,6 +169,15 @@ export const OPTION_TABLE = {
 export type Kind = keyof typeof OPTION_TABLE;
 type CallName = { [K in Kind]: keyof (typeof OPTION_TABLE)[K] }[Kind];
 
+/**
+ * The options that a call refuses if they are undefined or empty, where they are more than `groupPrefix`. A variable
+ * that is not set must not select the groups of all tenants, or let `clear` delete more.
+ */
+const NEVER_EMPTY: Partial<Record<CallName, readonly string[]>> = {
+  groups: ["prefix"],
+  clear: SELECTED,
+};
+
 /** An `expiresAtMs` below this is a duration, or counts seconds. Only 1 is meant: it lets a value expire at once. */
 const EXPIRY_MS_MIN = 1e11;
 
@@ -181,6 +191,10 @@ const ADVICE: readonly (readonly [RegExp, string, Kind[]?])[] = [
   [
     /^context$/,
     "To replace what a read has seen, pass it as the basis, if the call has one. Otherwise leave it out",
+  ],
+  [
+    /^after/,
+    "Only range, keys and entries begin after a key. To leave out the lower keys, pass from",
   ],
   [/^group$/, "For the keys of a group, call bucket.group(name) first"],
   [
@@ -249,6 +263,7 @@ export class OptionGate {
     if (given instanceof BookmarkEntries)
       throw new CoterieError("INVALID", "a bookmark is one of the options: write { bookmark }");
     if ("mode" in given && names.includes("strict")) refuseMode(given);
+    if ("groupPrefix" in given || call in NEVER_EMPTY) checkNotEmpty(call, names, given);
     const taken: Record<string, unknown> = {};
     for (const name in given) {
       const value = given[name];
@@ -355,4 +370,12 @@ function copyOfOption(name: string, value: unknown): unknown {
 
 async function* failing(error: unknown): AsyncGenerator<never, void, undefined> {
   yield Promise.reject(error);
+}
+
+function checkNotEmpty(call: CallName, names: readonly string[], given: object): void {
+  for (const name of NEVER_EMPTY[call] ?? ["groupPrefix"]) {
+    const bound = (given as Record<string, ArrayLike<unknown> | undefined>)[name];
+    if (names.includes(name) && name in given && (bound === undefined || bound?.length === 0))
+      refuse(name, bound && "", "a name or its beginning. To go without this bound, leave it out");
+  }
 }

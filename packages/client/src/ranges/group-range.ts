@@ -1,19 +1,22 @@
+import { bytesEqual } from "@coterie/core";
 import type { Sender } from "../attempts/call.ts";
+import { NOTHING } from "../attempts/key-fields.ts";
 import { CoterieError } from "../coterie-error.ts";
-import { LIMITS } from "../messages/range-messages.ts";
+import { LIMITS, rangeFields } from "../messages/range-messages.ts";
 import type { ReadOptions } from "../options/call-options.ts";
 import { checkBound } from "../options/option-checks.ts";
 import type { ListOptions } from "../values/shown.ts";
-import type { KeyRange } from "./key-range.ts";
+import { type KeyRange, type ListingStart, prefixBytes } from "./key-range.ts";
 import { type KeyWithRead, readPage, type ScanParts } from "./pages.ts";
-import { decodeCursor, encodeCursor } from "./range-cursor.ts";
+import { type Cursor, decodeCursor, encodeCursor, HELD_BOUNDS } from "./range-cursor.ts";
 
 /** Options of `range`. The bounds only narrow one another. */
 export interface RangeOptions
   extends Omit<ReadOptions, "monotonic" | "bookmark" | "ifBehind">,
     KeyRange,
+    ListingStart,
     ListOptions {
-  /** `next` of the page before, from the same bucket, group and direction. It takes the place of `after`. */
+  /** `next` of the page before, from the same bucket, group and direction. It keeps the bounds of that page. */
   readonly cursor?: string | undefined;
   /** The highest key comes first. */
   readonly reverse?: boolean | undefined;
@@ -56,15 +59,44 @@ export async function readRange(
   }
   checkBound("bytesMax", bytesMax, 1);
   const scope = { clusterId: view.topology.clusterId, bucket, group: group ?? NO_GROUP, reverse };
-  let next = cursor === undefined ? undefined : decodeCursor(cursor, scope);
+  const start = cursor === undefined ? undefined : decodeCursor(cursor, scope);
+  const bounded = { ...options, ...heldBounds(start, options) };
+  let next = start?.after;
   const entries: KeyWithRead[] = [];
   do {
-    const asked = entries.length === 0 ? options : { ...options, limit: limit - entries.length };
+    const asked = entries.length === 0 ? bounded : { ...bounded, limit: limit - entries.length };
     const page = await readPage(parts, asked, next, sender);
     entries.push(...page.entries);
     ({ next } = page);
   } while (next !== undefined && entries.length < limit && bytesIn(entries) < bytesMax);
-  return { entries, next: next && encodeCursor(next, scope) };
+  return { entries, next: next && encodeCursor({ after: next, bounds: boundsOf(bounded) }, scope) };
+}
+
+/** By `HELD_BOUNDS`. */
+function boundsOf(range: KeyRange): Uint8Array[] {
+  const groupPrefix = range.groupPrefix === undefined ? NOTHING : prefixBytes(range.groupPrefix);
+  const fields = { groupPrefix, ...rangeFields(range) };
+  return HELD_BOUNDS.map((name) => fields[name]);
+}
+
+/**
+ * The bounds of the page that has returned the cursor. A call may repeat them or add one. It may not change one,
+ * because the cursor of one tenant must neither show nor hide the keys of another.
+ */
+function heldBounds(cursor: Cursor | undefined, range: KeyRange): KeyRange {
+  const given = boundsOf(range);
+  const held: Record<string, Uint8Array> = {};
+  for (const [at, name] of HELD_BOUNDS.entries()) {
+    const bound = cursor?.bounds?.[at];
+    if (!bound?.length) continue;
+    if (range[name] !== undefined && !bytesEqual(given[at]!, bound))
+      throw new CoterieError(
+        "INVALID",
+        `the cursor is from a page with another "${name}": repeat the bounds of that page, or leave them out`,
+      );
+    held[name] = bound;
+  }
+  return held;
 }
 
 function bytesIn(entries: readonly KeyWithRead[]): number {

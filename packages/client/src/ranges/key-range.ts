@@ -10,18 +10,27 @@ import type { ListOptions } from "../values/shown.ts";
 export interface KeyRange extends KeyBounds {
   /** Only keys that begin with this prefix. */
   readonly prefix?: Key | undefined;
-  /** In a whole bucket: only the keys of the groups whose names begin with this prefix. */
-  readonly groupPrefix?: Key | undefined;
+  /** In a whole bucket: only the keys of the groups that begin with this. It may not be undefined or empty. */
+  readonly groupPrefix?: Key;
+}
+
+/** Where a listing begins. */
+export interface ListingStart {
   /** Continues after this key, in the direction of the read. The key need not exist. */
   readonly after?: Key | undefined;
-  /** In a whole bucket: the group of the key `after`, if it has one. */
+  /** In a whole bucket: the group of the key `after`, if it has one. Without it, `after` is a key without a group. */
   readonly afterGroup?: Key | undefined;
 }
 
 type ScanReadOptions = Omit<ReadOptions, "bookmark" | "ifBehind">;
 
 /** Options of `entries`. */
-export interface EntriesOptions extends ScanReadOptions, ManyOptions, KeyRange, ListOptions {
+export interface EntriesOptions
+  extends ScanReadOptions,
+    ManyOptions,
+    KeyRange,
+    ListingStart,
+    ListOptions {
   /** The highest key comes first. */
   readonly reverse?: boolean | undefined;
   /** The highest number of keys. Default: no limit. */
@@ -31,9 +40,13 @@ export interface EntriesOptions extends ScanReadOptions, ManyOptions, KeyRange, 
 /** Options of `keys`. */
 export type KeysOptions = Omit<EntriesOptions, "onUnreadable">;
 
-/** Options of `groups`. `prefix` and `after` apply to the names of the groups. */
-export type GroupsOptions = ScanReadOptions &
-  Pick<EntriesOptions, "prefix" | "after" | "reverse" | "limit">;
+/** Options of `groups`. `after` is the name of a group. */
+export interface GroupsOptions
+  extends ScanReadOptions,
+    Pick<EntriesOptions, "after" | "reverse" | "limit"> {
+  /** Only the groups that begin with this. It may not be undefined or empty. */
+  readonly prefix?: Key;
+}
 
 /** A group that has at least one key. */
 export interface LiveGroup {

@@ -65,9 +65,15 @@ export async function* liveKeys(
 
 export async function* liveGroups(
   parts: ScanParts,
-  { prefix: groupPrefix, after: afterGroup, ...options }: GroupsOptions,
+  { prefix, after: afterGroup, ...options }: GroupsOptions,
 ): AsyncGenerator<LiveGroup, void, undefined> {
-  const asked = { groupPrefix, afterGroup, keysOnly: true, groupsOnly: true, ...options };
+  const asked = {
+    ...(prefix && { groupPrefix: prefix }),
+    afterGroup,
+    keysOnly: true,
+    groupsOnly: true,
+    ...options,
+  };
   for await (const { group, groupBytes } of liveEntries(parts, asked))
     yield { group: group!, groupBytes: groupBytes! };
 }

@@ -1,5 +1,6 @@
 // Reads one answer of a node: of `GetRange` in a group, and of `List` in a whole bucket.
 import { create } from "@bufbuild/protobuf";
+import { compareBytes } from "@coterie/core";
 import { BucketMode, type KeyCount, ListRequestSchema, type ListResponse } from "@coterie/wire";
 import { POLICY } from "../attempts/attempts.ts";
 import type { Sender } from "../attempts/call.ts";
@@ -16,7 +17,7 @@ import type { CallLimits } from "../time/call-time.ts";
 import { groupBytes, type LiveKey, namesOf, textOfKey } from "../values/key.ts";
 import type { RawRead } from "../values/raw-value.ts";
 import type { Operations } from "../writes/operations.ts";
-import { type KeyRange, prefixBytes } from "./key-range.ts";
+import { type KeyRange, type ListingStart, prefixBytes } from "./key-range.ts";
 import { ListedByGroup } from "./listed-by-group.ts";
 import { readMatches, whenBuilt } from "./matches.ts";
 import { isCursor } from "./range-cursor.ts";
@@ -33,7 +34,7 @@ export interface ScanParts {
   readonly newQueue: (limits: CallLimits) => CallQueue;
 }
 
-export interface ScanOptions extends PageOptions, KeyRange, ManyOptions {
+export interface ScanOptions extends PageOptions, KeyRange, ListingStart, ManyOptions {
   /** One key of each group. `afterGroup` then needs no `after`. */
   readonly groupsOnly?: boolean | undefined;
 }
@@ -66,19 +67,29 @@ export async function readPage(
   if (group === undefined) {
     if (afterGroup !== undefined && after === undefined && !groupsOnly)
       throw invalid("afterGroup is the group of the key `after`: pass both");
+    if (after !== undefined && afterGroup === undefined && groupPrefix !== undefined)
+      throw invalid(
+        "groupPrefix selects keys in groups, so `after` needs the group of that key as afterGroup",
+      );
     return listPage(parts, options, next);
   }
   if (afterGroup !== undefined)
     throw invalid("afterGroup is for a whole bucket: within a group, pass only `after`");
   if (groupPrefix !== undefined || groupsOnly)
     throw invalid("a group has no groups: call this on the bucket");
-  const asked = { ...options, after: next ?? after };
+  const asked = { ...options, after: next === undefined ? after : furtherOf(next, options) };
   const page = await ready(asked, (left) => kvClient.getRange(bucket, group, left, sender));
   const entries = page.entries.map(({ key, read }) => {
     ListedByGroup.mark(key, bucket);
     return { read, key: textOfKey(key), keyBytes: key };
   });
   return { ...page, entries };
+}
+
+/** Within a group, `next` is a key too. A page begins behind both. */
+function furtherOf(next: Uint8Array, options: ScanOptions): Uint8Array {
+  const { after, reverse } = rangeFields(options);
+  return after.length > 0 && compareBytes(after, next) > 0 !== reverse ? after : next;
 }
 
 /** While the nodes order their stored keys, it waits as long as they get on. */

@@ -152,7 +152,7 @@ class ListingClient {
     const { random } = this.#harness;
     const selection = {
       ...(below(random, 4) === 0 && { prefix: pick(random, LETTERS) }),
-      ...(below(random, 4) === 0 && { groupPrefix: pick(random, ["", "g", "ga"]) }),
+      ...(below(random, 4) === 0 && { groupPrefix: pick(random, ["g", "ga"]) }),
       ...(below(random, 6) === 0 && { from: pick(random, LETTERS) }),
     };
     const job = below(random, 4);

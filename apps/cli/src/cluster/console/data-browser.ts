@@ -6,6 +6,7 @@ import { Encoding, type ReplicaView } from "@coterie/wire";
 import { CliError } from "../../cli-error.ts";
 import { ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
 import type { ClusterOptions } from "../../shared/connection/cluster-options.ts";
+import { groupsOf } from "../../shared/connection/range-options.ts";
 import { withExistingBucket } from "../../shared/connection/with-store.ts";
 import { adviceOnTypes, fieldValue } from "../../shared/input/field-value.ts";
 import { transactionsInWords } from "../transaction-text.ts";
@@ -51,16 +52,18 @@ export class DataBrowser {
       const page = { after, limit: PAGE_ROWS + 1, signal };
       const rows = await (groupPrefix === undefined
         ? Array.fromAsync(bucket.entries({ ...page, prefix, afterGroup }), keyRow)
-        : Array.fromAsync(bucket.groups({ ...page, prefix: groupPrefix }), groupRow));
+        : Array.fromAsync(
+            bucket.groups({ ...page, ...(groupPrefix && { prefix: groupPrefix }) }),
+            groupRow,
+          ));
       return { rows: rows.slice(0, PAGE_ROWS), hasMore: rows.length > PAGE_ROWS };
     });
   }
 
   /** The keys of all pages of a listing, or those in its groups. */
   count(listing: Listing): Promise<number> {
-    const { prefix, groupPrefix } = listing;
     return this.#search(listing, "count", (bucket, signal) =>
-      bucket.count({ prefix, groupPrefix, signal }),
+      bucket.count({ prefix: listing.prefix, ...groupsOf(listing), signal }),
     );
   }
 

@@ -12,7 +12,7 @@ import {
 } from "../../shared/connection/cluster-options.ts";
 import { groupOption, inGroup } from "../../shared/connection/group-option.ts";
 import { ifAnswered } from "../../shared/connection/passing-errors.ts";
-import { groupPrefixOption } from "../../shared/connection/range-options.ts";
+import { groupPrefixOption, groupsOf } from "../../shared/connection/range-options.ts";
 import { withExistingBucket } from "../../shared/connection/with-store.ts";
 import { answerTo } from "../../shared/input/answer-to.ts";
 import { flagOf } from "../../shared/input/flag-words.ts";
@@ -284,7 +284,7 @@ function defineClear(command: Command, terminal: Terminal): void {
   warnIfRepeated(terminal, clear, ["prefix", "group", "group-prefix"]);
   clear.addHelpText("after", clearHelp(programName(terminal)));
   addTransferOptions(clear).action(async (name, options) => {
-    const { yes, group, groupPrefix, prefix, concurrency, json } = options;
+    const { yes, group, prefix, concurrency, json } = options;
     if (!yes) throw await unconfirmedClear(terminal, name, options);
     const beganMs = performance.now();
     const deleted = await withExistingBucket(options, name, (bucket) =>
@@ -292,7 +292,7 @@ function defineClear(command: Command, terminal: Terminal): void {
         inGroup(bucket, group).clear({
           ...callOptionsOf(options),
           ...(prefix !== undefined && { prefix }),
-          ...(groupPrefix !== undefined && { groupPrefix }),
+          ...groupsOf(options),
           concurrency,
           onProgress,
         }),
@@ -313,7 +313,7 @@ async function unconfirmedClear(
   const { group, groupPrefix, prefix, timeoutMs } = options;
   const keys = await withExistingBucket(options, name, (bucket) =>
     withProgress(terminal, options, (onProgress) =>
-      inGroup(bucket, group).count({ groupPrefix, prefix, timeoutMs, onProgress }),
+      inGroup(bucket, group).count({ ...groupsOf(options), prefix, timeoutMs, onProgress }),
     ),
   );
   const which = [

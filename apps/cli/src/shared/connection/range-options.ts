@@ -16,6 +16,13 @@ export function groupPrefixOption(): Option<"--group-prefix <text>", undefined, 
     .conflicts("group");
 }
 
+/** The SDK refuses a `groupPrefix` that is undefined. */
+export function groupsOf({ groupPrefix }: { readonly groupPrefix?: string | undefined }): {
+  readonly groupPrefix?: string;
+} {
+  return groupPrefix === undefined ? {} : { groupPrefix };
+}
+
 export function limitOption(things = "keys"): Option<"--limit <n>", undefined, undefined, number> {
   return new Option("--limit <n>", `maximum number of ${things} (default: all)`).argParser(
     wholeNumber(1, LIMIT_MAX),
@@ -55,12 +62,17 @@ export function rangeOf(options: RangeOptions) {
   const { reverse, from, to, prefix, groupPrefix, limit, after, afterGroup } = options;
   if (afterGroup !== undefined && after === undefined)
     throw new CliError("usage", "--after-group is the group of the key in --after: give both");
+  if (after !== undefined && afterGroup === undefined && groupPrefix !== undefined)
+    throw new CliError(
+      "usage",
+      "--group-prefix selects keys in groups, so --after needs the group of that key in --after-group",
+    );
   return {
     reverse,
     from,
     to,
     prefix,
-    groupPrefix,
+    ...groupsOf(options),
     limit,
     after,
     afterGroup,

@@ -48,7 +48,7 @@ export function Keys({ at }: { at: ConsoleAddress }) {
           <Turn to={next ? { ...at, pages: [...pages, next] } : undefined}>Next</Turn>
         </p>
       )}
-      <Counter key={listing} listing={listing} />
+      {groupPrefix !== "" && <Counter key={listing} listing={listing} />}
     </Card>
   );
 }

@@ -1,4 +1,3 @@
-import { compareBytes } from "@coterie/core";
 import { type KeyRange, rangeAfter, rangeWithPrefix } from "@coterie/shard-engine";
 import type { GetRangeRequest, KeyCount, RangeEntry } from "@coterie/wire";
 
@@ -11,14 +10,12 @@ export function whyInvalidRange(
   request: Bounds & Pick<GetRangeRequest, "limit">,
   keyBytesMax: number,
 ): string | undefined {
-  const { from, to, limit = PAGE_ENTRIES.usual } = request;
+  const { limit = PAGE_ENTRIES.usual } = request;
   const why = whyInvalidLimit(limit);
   if (why !== undefined) return why;
   const long = BOUNDS.find((name) => request[name].length > keyBytesMax);
   if (long !== undefined)
     return `"${long}" has ${request[long].length} bytes, and a key has at most ${keyBytesMax}`;
-  if (to.length > 0 && compareBytes(from, to) > 0)
-    return `"from" comes after "to": "from" is the lower key, also when the range is read in reverse`;
   return undefined;
 }
 

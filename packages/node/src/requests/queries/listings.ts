@@ -93,9 +93,8 @@ export class Listings {
     if (isFailure(reader)) return reader;
     const { reverse, groupsOnly, groupPrefix = groupsOnly ? NOTHING : undefined } = request;
     const whole = { reverse, ...positionsOfGroups(groupPrefix) };
-    const after = startOf(request);
     const page = new ListingPage(reader, {
-      range: after === undefined ? whole : rangeAfter(whole, after),
+      range: startsOf(request).reduce(rangeAfter, whole),
       keys: rangeOf({ ...request, after: NOTHING }),
       limit: request.limit ?? PAGE_ENTRIES.usual,
       keysOnly: request.keysOnly,
@@ -109,12 +108,12 @@ export class Listings {
   }
 }
 
-/** The position after which a listing begins. */
-function startOf({ after, afterKey, afterGroup, reverse }: ListRequest): Uint8Array | undefined {
-  if (after.length > 0) return after;
-  if (afterKey.length + afterGroup.length === 0) return undefined;
+/** The positions after which a listing begins. */
+function startsOf({ after, afterKey, afterGroup, reverse }: ListRequest): Uint8Array[] {
+  const starts = after.length > 0 ? [after] : [];
+  if (afterKey.length + afterGroup.length === 0) return starts;
   const position = positionOfKey(afterKey, afterGroup.length > 0 ? afterGroup : undefined);
-  return afterKey.length > 0 ? position : edgeOfGroup(position, reverse);
+  return [...starts, afterKey.length > 0 ? position : edgeOfGroup(position, reverse)];
 }
 
 function whyInvalidListing(request: ListRequest): string | undefined {
@@ -125,6 +124,10 @@ function whyInvalidListing(request: ListRequest): string | undefined {
     KEY_BYTES_MAX
   )
     return `a key and its group have at most ${KEY_BYTES_MAX} bytes, and a bound of the listing has more`;
+  if (request.groupPrefix?.length === 0 && !request.groupsOnly)
+    return "an empty prefix of groups would select all of them: leave it out to list the whole bucket";
+  if (groupPrefix.length > 0 && afterKey.length > 0 && afterGroup.length === 0)
+    return `"group_prefix" selects keys in groups, so "after_key" needs the group of that key as "after_group"`;
   if (after.length > 0 && after[0]! > 1)
     return `"after" takes "next" of the previous page. A key belongs in "after_key"`;
   return whyInvalidRange({ ...request, after: NOTHING }, KEY_BYTES_MAX);

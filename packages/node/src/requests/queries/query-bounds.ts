@@ -1,4 +1,3 @@
-import { compareBytes } from "@coterie/core";
 import {
   type FieldValue,
   fieldValueOfJson,
@@ -57,8 +56,5 @@ export function termsOfQuery(
   const leading = equals.map((text) => read(text)!);
   const all = { equals: leading, from: lower, to: upper, prefix: start };
   const view = fixedView ?? viewOf(all);
-  const between = termRangeOf({ equals: leading, from: lower, to: upper }, view);
-  if (compareBytes(between.from, between.to) > 0)
-    return `"from" comes after "to": "from" is the lower value, also when the index is read in reverse`;
   return { view, ...termRangeOf(all, view) };
 }

@@ -305,6 +305,13 @@ describe("a page", () => {
     expect(await people.find("n2", { limit: 3 })).toBe(all(10));
   });
 
+  it("is empty if no value can lie between its bounds", async () => {
+    await begin("lww");
+    await people.put("n1", aged(5));
+    for (const reverse of [false, true])
+      expect(await people.find("n2", { from: "3", to: "1", reverse })).toBe("");
+  });
+
   it("ends early among entries of keys that came before, and the query goes on", async () => {
     await begin("lww");
     const twice = numbers(2_200).map((age) => [`k${age}`, { age: [age, 5_000 + age] }]);
@@ -515,7 +522,6 @@ describe("a query fails and says why", () => {
       [{ equals: ["1", "2"], from: "3" }, '"equals" leaves none for "from"'],
       [{ from: "1", to: '"2"' }, '"from" is a number, and "to" is a string'],
       [{ prefix: "1" }, '"prefix" is a number'],
-      [{ from: "2", to: "1" }, '"from" comes after "to"'],
       [{ limit: 0 }, "a limit of 1 to 1000"],
       [{ r: 1 }, "takes no r, w or level"],
       [{ generation: 7 }, "is for generation 7"],

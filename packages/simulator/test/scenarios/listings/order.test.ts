@@ -1,6 +1,6 @@
 import { below, compareBytes, pick, SeededRandom, toHex } from "@coterie/core";
+import { create, Error_Code, ListRequestSchema } from "@coterie/wire";
 import { afterEach, describe, expect, it } from "vitest";
-import { orError } from "../../../src/clients/single-writes.ts";
 import { ListedBucket, MODES } from "./listed-bucket.ts";
 
 let listed: ListedBucket;
@@ -12,6 +12,7 @@ interface Name {
 }
 
 const NONE = new Uint8Array(0);
+const A = Uint8Array.of(97);
 const order = (a: Name, b: Name) =>
   compareBytes(a.groupBytes ?? NONE, b.groupBytes ?? NONE) || compareBytes(a.keyBytes, b.keyBytes);
 const hex = ({ groupBytes = NONE, keyBytes }: Name) => `${toHex(groupBytes)}/${toHex(keyBytes)}`;
@@ -43,22 +44,14 @@ describe.each(MODES)("a %s bucket", (mode) => {
     const all = [...live.values()].sort(order);
 
     for (let left = 40; left > 0; left--) {
-      const [from, to] = [bytes(), bytes()].sort(compareBytes).map(sometimes);
-      const [prefix, groupPrefix] = [
-        sometimes(bytes(1)),
-        sometimes(pick(random, [NONE, bytes(2)])),
-      ];
-      const start = sometimes({ keyBytes: bytes(), groupBytes: sometimes(bytes(2)) });
+      const [from, to] = [sometimes(bytes()), sometimes(pick(random, [NONE, bytes(), bytes()]))];
+      const [prefix, groupPrefix] = [sometimes(bytes(1)), sometimes(bytes(2))];
+      const groupBytes = groupPrefix ? bytes(2) : sometimes(bytes(2));
+      const start = sometimes({ keyBytes: bytes(), groupBytes });
       const reverse = below(random, 2) === 0;
-      const bounds = {
-        from,
-        to,
-        prefix,
-        groupPrefix,
-        after: start?.keyBytes,
-        afterGroup: start?.groupBytes,
-      };
-      const selected = (isReversed: boolean) =>
+      const within = { from, to, prefix, ...(groupPrefix && { groupPrefix }) };
+      const bounds = { ...within, after: start?.keyBytes, afterGroup: start?.groupBytes };
+      const selected = (isReversed: boolean, start?: Name) =>
         (isReversed ? all.toReversed() : all).filter(
           (name) =>
             (!from || compareBytes(name.keyBytes, from) >= 0) &&
@@ -71,19 +64,23 @@ describe.each(MODES)("a %s bucket", (mode) => {
       let cursor: string | undefined;
       do {
         const limit = 1 + below(random, 30);
-        const page = await listed.done(listed.raw.range({ ...bounds, reverse, limit, cursor }));
+        // A later page may repeat the bounds, or leave them to its cursor.
+        const given = cursor === undefined || below(random, 2) === 0 ? bounds : {};
+        const page = await listed.done(listed.raw.range({ ...given, reverse, limit, cursor }));
         expect(page.entries.length).toBe(page.next ? limit : Math.min(limit, page.entries.length));
         paged.push(...page.entries);
         cursor = page.next;
       } while (cursor !== undefined);
-      expect(paged.map(hex)).toEqual(selected(reverse).map(hex));
+      expect(paged.map(hex)).toEqual(selected(reverse, start).map(hex));
       expect((await listed.all(listed.raw.keys({ ...bounds, reverse }))).map(hex)).toEqual(
         paged.map(hex),
       );
-      expect(await listed.done(listed.raw.count(bounds))).toBe(selected(false).length);
+      expect(await listed.done(listed.raw.count(within))).toBe(selected(false).length);
 
       const after = start?.groupBytes;
-      const groups = await listed.all(listed.raw.groups({ prefix: groupPrefix, after, reverse }));
+      const groups = await listed.all(
+        listed.raw.groups({ ...(groupPrefix && { prefix: groupPrefix }), after, reverse }),
+      );
       const wanted = (reverse ? all.toReversed() : all)
         .flatMap(({ groupBytes }) => groupBytes ?? [])
         .filter((name) => begins(name, groupPrefix ?? NONE))
@@ -105,9 +102,56 @@ describe.each(MODES)("a %s bucket", (mode) => {
     expect(await listed.done(raw.clear({ groupPrefix: "acme/" }))).toBe(6);
     expect(await listed.all(raw.groups())).toMatchObject([{ group: "acme2/users" }]);
     expect(await listed.done(raw.count())).toBe(5);
-    expect(await listed.done(orError(raw.clear({ groupPrefix: "" })))).toMatchObject({
-      code: "INVALID",
-    });
+  });
+
+  it("keeps the bounds of a page in its cursor, and refuses others", async () => {
+    listed = await ListedBucket.begin(mode);
+    for (const group of ["acme/users", "beta/users"]) await listed.fill(4, "k", group);
+    await listed.done(listed.put("l", "acme/users"));
+    for (const [place, bounds, others] of [
+      [
+        listed.raw,
+        { groupPrefix: "acme/", prefix: "k" },
+        [{ groupPrefix: "beta/" }, { groupPrefix: "a" }],
+      ],
+      [listed.raw.group("acme/users"), { to: "k004", prefix: "k" }, [{ to: "l" }, { prefix: "" }]],
+    ] as const) {
+      const { next: cursor } = await listed.done(place.range({ ...bounds, limit: 1 }));
+      const keysWith = async (more: object) =>
+        (await listed.done(place.range({ cursor, ...more }))).entries.map(({ key }) => key);
+      expect(await keysWith({})).toEqual(["k001", "k002", "k003"]);
+      expect(await keysWith({ from: "k002" })).toEqual(["k002", "k003"]);
+      const afterGroup = "groupPrefix" in bounds ? "acme/users" : undefined;
+      expect(await keysWith({ after: "k002", afterGroup })).toEqual(["k003"]);
+      expect(await keysWith({ after: "a", afterGroup })).toEqual(["k001", "k002", "k003"]);
+      for (const other of others)
+        await expect(keysWith(other)).rejects.toThrow(`another "${Object.keys(other)[0]}"`);
+    }
+  });
+
+  it("selects no more when a tenant or the group of `after` is missing", async () => {
+    listed = await ListedBucket.begin(mode);
+    await listed.fill(3, "k", "acme/users");
+    const { raw } = listed;
+    for (const call of ["range", "keys", "entries", "count", "size", "clear"] as const) {
+      const refusalOf = (options: object) => {
+        const called = raw[call](options);
+        return listed.done<unknown>("next" in called ? called.next() : called).then(String, String);
+      };
+      for (const groupPrefix of [undefined, "", NONE])
+        expect(await refusalOf({ groupPrefix })).toMatch(/groupPrefix is (undefined|"")/);
+      expect(await refusalOf({ groupPrefix: "acme/", after: "k001" })).toMatch(
+        /as afterGroup|no option "after"/,
+      );
+    }
+    for (const prefix of [undefined, ""])
+      await expect(listed.all(raw.groups({ prefix } as never))).rejects.toThrow("prefix is");
+    const { clients } = listed.scenario.machine("n1").storageNode!;
+    for (const fields of [{ groupPrefix: NONE }, { groupPrefix: A, afterKey: A }]) {
+      const request = create(ListRequestSchema, { bucket: raw.name, ...fields });
+      expect(await listed.done(clients.list(request))).toMatchObject({ code: Error_Code.INVALID });
+    }
+    expect(await listed.done(raw.count())).toBe(3);
   });
 
   it("leaves expired keys, and groups that have no others, out", async () => {

@@ -192,7 +192,6 @@ it("a node refuses a bad range, and a read creates no bucket", async () => {
   for (const [request, sentence] of [
     [{ limit: 0 }, "1 to 1000"],
     [{ limit: 1_001 }, "1 to 1000"],
-    [{ from: encodeUtf8("b"), to: encodeUtf8("a"), reverse: true }, "lower key"],
     [{ after: new Uint8Array(4_097) }, "at most 4096"],
     [{ group: new Uint8Array(0) }, "group"],
     [{ r: 4 }, "4"],
@@ -220,7 +219,6 @@ it("the SDK pages, lists and clears a range", async () => {
     expect(await keysOf(room.keys({ from: "b", limit: 2 }))).toBe("b c");
     for (const refused of [
       () => room.range({ limit: 0 }),
-      () => room.range({ from: "b", to: "a" }),
       () => room.range({ from: 5 as never }),
       () => room.clear({ to: "" }),
       () => room.clear({ end: "b" } as never),
@@ -229,6 +227,13 @@ it("the SDK pages, lists and clears a range", async () => {
     ]) {
       expect(await orError<unknown>(refused())).toMatchObject({ code: "INVALID" });
     }
+    for (const nothing of [
+      { from: "d", to: "b" },
+      { from: "d", to: "b", reverse: true },
+      { to: "" },
+    ])
+      expect(await room.range(nothing)).toMatchObject({ entries: [], next: undefined });
+    expect(await room.clear({ from: "d", to: "b" })).toBe(0);
     expect(await room.clear({ from: "b", to: "e" })).toBe(3);
     expect(await keysOf(room.entries())).toBe("a e");
     expect(await messages.get("b")).toMatchObject({ value: "plain" });

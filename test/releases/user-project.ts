@@ -18,7 +18,7 @@ export function compileAsUser(directory: string, files: Readonly<Record<string, 
     symlinkSync(join(root, "test/node_modules", name), join(directory, "node_modules", name));
   }
   const compilerOptions = {
-    ...{ target: "es2025", lib: ["es2025"], module: "nodenext", types: ["node"] },
+    ...{ target: "es2025", lib: ["es2026"], module: "nodenext", types: ["node"] },
     ...{ strict: true, skipLibCheck: true },
   };
   for (const [name, text] of Object.entries(files)) {

@@ -37,7 +37,9 @@ class LongestFirst extends BaseSequencer {
 /** The options that test/ has as well. */
 export const common = {
   sequence: { sequencer: LongestFirst },
-  setupFiles: [join(import.meta.dirname, "tools/seed-properties.ts")],
+  setupFiles: ["measure-cpu", "seed-properties"].map((name) =>
+    join(import.meta.dirname, `tools/${name}.ts`),
+  ),
   // Node loads built packages itself. Transformed by Vite, they take several times as long to load, and run slower.
   server: { deps: { external: [/\/(packages|apps)\/[^/]+\/dist\//] } },
 };

@@ -6,6 +6,7 @@ import { filesOfTier } from "./test-tiers.ts";
 export default defineConfig({
   test: {
     ...filesOfTier(import.meta.dirname),
+    setupFiles: ["measure-cpu.ts"],
     execArgv: [...TEST_FLAGS],
     testTimeout: 60_000,
     hookTimeout: 60_000,

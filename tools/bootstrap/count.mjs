@@ -18,13 +18,13 @@ export function countTests(log) {
 /** @typedef {{ name: string, ms: number }} Time */
 
 /**
- * Reads vitest's lines `✓ src/ring.test.ts (12 tests | 1 skipped) 4100ms`.
+ * Reads the lines `CPU 4100 ms packages/hash-ring/src/ring.test.ts` of tools/measure-cpu.ts.
  * @param {string} log
  * @returns {Time[]}
  */
 export function timesOfFiles(log) {
-  const lines = withoutColours(log).matchAll(/^ \S (\S+\.test\.tsx?) \(\d+ tests?.*\) (\d+)ms$/gm);
-  return [...lines].map(([, name = "", ms]) => ({ name, ms: Number(ms) }));
+  const lines = withoutColours(log).matchAll(/CPU (\d+) ms (\S+\.test\.tsx?)$/gm);
+  return [...lines].map(([, ms, name = ""]) => ({ name, ms: Number(ms) }));
 }
 
 /** @param {string} log */

@@ -23,15 +23,14 @@ test("a line of a test's own output that speaks of Tests is not counted", () => 
   expect(countTests("Tests are 5 passed today\n")).toEqual({ passed: 0, failed: 0 });
 });
 
-test("the time of each file is read, whether it passed or failed, and not that of a single test", () => {
+test("the CPU time of each file is read, and not its time on the clock", () => {
   const log = [
-    " \u001b[32m✓\u001b[39m src/ring.test.ts \u001b[2m(\u001b[22m1 test)\u001b[33m 4100\u001b[2mms\u001b[22m",
-    "   ✓ reads other.test.ts (2 tests) 3000ms",
-    " ❯ test/page.test.tsx (12 tests | 1 failed | 2 skipped) 25ms",
-    " ↓ test/long.test.ts (3 tests | 3 skipped)",
+    "CPU 4100 ms packages/hash-ring/src/ring.test.ts",
+    " ✓ src/ring.test.ts (12 tests | 1 skipped) 9000ms",
+    "··CPU 25 ms apps/lab/test/page.test.tsx",
   ].join("\n");
   expect(timesOfFiles(log)).toEqual([
-    { name: "src/ring.test.ts", ms: 4_100 },
-    { name: "test/page.test.tsx", ms: 25 },
+    { name: "packages/hash-ring/src/ring.test.ts", ms: 4_100 },
+    { name: "apps/lab/test/page.test.tsx", ms: 25 },
   ]);
 });

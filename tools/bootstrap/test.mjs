@@ -1,5 +1,5 @@
-import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { countTests, timesOfFiles } from "./count.mjs";
 import { failuresOf } from "./failures.mjs";
 import { Failure, root, run } from "./processes.mjs";
@@ -46,7 +46,7 @@ export async function runTests(toolchain, tier) {
   // Both runs list the builds.
   const byId = new Map(runs.flatMap((ran) => ran.tasks).map((task) => [task.taskId, task]));
   const tasks = [...byId.values()];
-  printSlowest(tasks.filter(({ cache }) => cache.status !== "HIT"));
+  listCpuTimes(tasks, tier);
   const total = { passed: 0, failed: 0 };
   for (const task of tasks) {
     const { passed, failed } = count(task);
@@ -90,18 +90,23 @@ function readTasks(folder) {
   return JSON.parse(readFileSync(join(folder, summary), "utf8")).tasks;
 }
 
-/** The time of every file stands further up, in the output of its suite. @param {Task[]} tasks */
-function printSlowest(tasks) {
-  const times = tasks.flatMap((task) => {
-    if (task.execution === undefined) return [];
-    const { startTime, endTime } = task.execution;
-    if (checks.includes(task.task)) return [{ name: task.task, ms: endTime - startTime }];
-    const folder = task.task === "test:tools" ? "tools" : task.directory;
-    return timesOfFiles(readLog(task)).map(({ name, ms }) => ({ name: join(folder, name), ms }));
-  });
-  if (times.length > 0) console.log("the slowest files and checks:");
-  for (const { name, ms } of times.sort((a, b) => b.ms - a.ms).slice(0, 20))
-    console.log(`${(ms / 1_000).toFixed(1).padStart(7)} s  ${name}`);
+/**
+ * Keeps the CPU time of every file, and prints the top of that list. A suite from the cache has the times of its run.
+ * @param {Task[]} tasks
+ * @param {string} tier
+ */
+function listCpuTimes(tasks, tier) {
+  const times = tasks.flatMap((task) => timesOfFiles(readLog(task))).sort((a, b) => b.ms - a.ms);
+  const all = { name: `all ${times.length} files`, ms: times.reduce((sum, { ms }) => sum + ms, 0) };
+  const lines = [all, ...times].map(
+    ({ name, ms }) => `${(ms / 1_000).toFixed(1).padStart(7)} s  ${name}\n`,
+  );
+  const file = `.coterie/results/cpu-of-${tier}-tests.txt`;
+  mkdirSync(dirname(join(root, file)), { recursive: true });
+  writeFileSync(join(root, file), lines.join(""));
+  process.stdout.write(
+    `the files that need the most CPU (${file} has all):\n${lines.slice(0, 21).join("")}`,
+  );
 }
 
 /**

@@ -18,7 +18,7 @@ async function burst(user: string, count: number): Promise<string> {
   return `${user}: ${answers.filter(Boolean).length} of ${count} calls pass`;
 }
 
-/** Windows begin at the multiples of their length, so every program knows when to try again. */
+/** The windows of a counter begin at the multiples of their length, so every program knows when to try again. */
 const nextWindow = (): Promise<void> => sleep(WINDOW_MS - (Date.now() % WINDOW_MS) + 20);
 
 await calls.get("ada"); // the first use creates the bucket

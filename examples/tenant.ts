@@ -20,10 +20,10 @@ const signUp = (tenant: string, id: string, email: string): Promise<boolean> =>
     return true;
   });
 
-/** Uses one of the tenant's three reports. */
+/** Uses one of the tenant's three reports a day. The day begins with the first report. */
 async function mayReport(tenant: string): Promise<boolean> {
   try {
-    await quotasOf(tenant).increment("reports", 1, { max: 3 });
+    await quotasOf(tenant).increment("reports", 1, { max: 3, ttlMs: 86_400_000 });
     return true;
   } catch (error) {
     if (error instanceof CoterieError && error.code === "OUT_OF_RANGE") return false;

@@ -1,5 +1,6 @@
 import { STATUS_CODES } from "node:http";
 import { CoterieError, type ErrorCode } from "@coterie/client";
+import { timeToText } from "@coterie/core";
 import * as z from "zod";
 import { forHttp } from "./advice.ts";
 import { nameSchema } from "./names.ts";
@@ -83,6 +84,7 @@ export const problemSchema = z
       .int()
       .optional()
       .describe("Of an increment at its limit: the number that it has found."),
+    expiresAt: z.iso.datetime().optional().describe("When that number expires."),
     deleted: z.int().optional().describe("Of a clear: at least so many keys are deleted."),
   })
   .meta({ id: "Problem", description: "An error, as in RFC 9457." });
@@ -111,10 +113,11 @@ export class Problem extends Error {
   }
 
   get headers(): Record<string, string> {
-    const { retryable, retryAfterMs, version, headers } = this.#facts;
+    const { retryable, retryAfterMs, expiresAt, version, headers } = this.#facts;
+    const hasPause = retryable || expiresAt !== undefined;
     return {
       "content-type": PROBLEM_TYPE,
-      ...(retryable && { "retry-after": String(Math.ceil((retryAfterMs || 1) / 1_000)) }),
+      ...(hasPause && { "retry-after": String(Math.ceil((retryAfterMs || 1) / 1_000)) }),
       ...(version && { etag: `"${version}"` }),
       ...headers,
     };
@@ -127,7 +130,7 @@ export class Problem extends Error {
   }
 
   get json(): string {
-    const { mismatches, results, deleted, unsure, value } = this.#facts;
+    const { mismatches, results, deleted, unsure, value, expiresAt } = this.#facts;
     const general = { type: "about:blank", title: STATUS_CODES[this.status] };
     return JSON.stringify({
       ...general,
@@ -137,6 +140,7 @@ export class Problem extends Error {
       deleted,
       unsure,
       value,
+      expiresAt,
     });
   }
 
@@ -173,13 +177,15 @@ export function mismatch(version: number | undefined): Problem {
  * other advice. `isRepeatable`: a repeat of this request is the same write.
  */
 export function problemOf(error: CoterieError, isRepeatable: boolean): Problem {
-  const { inDoubt, refusal, retryAfterMs, version, value, cause } = error;
+  const { inDoubt, refusal, retryAfterMs, version, value, expiresAtMs, cause } = error;
   const known: Code = OTHER_CODES[error.code as keyof typeof OTHER_CODES] ?? error.code;
   const code = refusal?.code === "BUCKET_UNKNOWN" ? "BUCKET_UNKNOWN" : known;
   if (!inDoubt && code === "VERSION_MISMATCH") return mismatch(version);
   if (!inDoubt && error.code === "ABORTED")
     return new Problem(code, "the timeout is over, or this gateway stops: try again");
-  if (!inDoubt) return new Problem(code, forHttp(error.message), { retryAfterMs, version, value });
+  const expiresAt = expiresAtMs === undefined ? undefined : timeToText(expiresAtMs);
+  if (!inDoubt)
+    return new Problem(code, forHttp(error.message), { retryAfterMs, version, value, expiresAt });
   if (code !== "IN_DOUBT" && !PASSING.includes(code)) {
     const { message } =
       code === "VERSION_MISMATCH"

@@ -7,7 +7,13 @@ import {
   type RawRead,
   type RawValue,
 } from "@coterie/client";
-import { checkJsonDepth, isJsonScalar, VALUE_DEPTH_MAX, whyNotJson } from "@coterie/core";
+import {
+  checkJsonDepth,
+  isJsonScalar,
+  timeToText,
+  VALUE_DEPTH_MAX,
+  whyNotJson,
+} from "@coterie/core";
 import * as z from "zod";
 import { bytesIn } from "./entries.ts";
 import { LIMITS } from "./limits.ts";
@@ -28,7 +34,6 @@ export const UNSEEN = "unseen";
 
 /** What curl and Python's urllib send if nobody has named a type. */
 const FORM_TYPE = "application/x-www-form-urlencoded";
-const LAST_DATE_MS = Date.UTC(9999, 11, 31);
 
 export const encodingSchema = z.enum(["json", "utf8", "bytes"]);
 
@@ -141,10 +146,6 @@ export function stateToJson(
 
 export function contextOf(seen: Pick<RawRead, "context">): string {
   return contextToText(seen) || UNSEEN;
-}
-
-export function timeToText(ms: number): string {
-  return new Date(Math.min(ms, LAST_DATE_MS)).toISOString();
 }
 
 /** A value that is not what its encoding says appears as what it is. So it can neither break nor forge the answer. */

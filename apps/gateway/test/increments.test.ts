@@ -19,11 +19,27 @@ test("twenty callers of two gateways take exactly the stock", async () => {
   expect((await world.one.send("GET linearizable/keys/stock")).json).toBe(1);
 });
 
-test("a group, a window and a fence reach the key", async () => {
+test("a group, a time to live and a fence reach the key", async () => {
+  const endMs = Date.now() + 36_500 * 86_400_000;
   await post("key=k&group=g&ttl=36500d&fence=5");
   const { headers } = await world.one.send("GET linearizable/keys/k?group=g");
-  expect(Date.parse(`${headers["coterie-expires-at"]}`)).toBe(36_500 * 86_400_000);
+  expect(Date.parse(`${headers["coterie-expires-at"]}`)).toBeCloseTo(endMs, -5);
   expect(await post("key=k&group=g&fence=4")).toMatchObject({ code: "FENCED" });
+});
+
+test("a refusal says when its number expires, if it does", async () => {
+  const refusal = async (query: string) => {
+    await post(query);
+    return world.one.send(`POST linearizable/increment?${query}`);
+  };
+  const { json, headers } = await refusal("key=credits&max=1&ttl=365d");
+  const read = await world.one.send("GET linearizable/keys/credits");
+  const expiresAt = read.headers["coterie-expires-at"];
+  expect(json).toMatchObject({ status: 409, retryable: false, expiresAt });
+  expect(Number(headers["retry-after"])).toBeCloseTo(365 * 86_400, -2);
+  const lasting = await refusal("key=seats&max=1");
+  expect(lasting.json.code).toBe("OUT_OF_RANGE");
+  expect(lasting.headers).not.toHaveProperty("retry-after");
 });
 
 test("with an Idempotency-Key, a repeat at another gateway has the same answer", async () => {

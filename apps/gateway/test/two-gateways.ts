@@ -46,7 +46,7 @@ export class Client {
     if (status >= 400 && method !== "HEAD") {
       const schema = json.code === "SIBLINGS" ? described![status]!.body : problemSchema;
       expect((schema as typeof problemSchema).strict().parse(json).status).toBe(status);
-      expect("retry-after" in response.headers).toBe(json.retryable);
+      expect("retry-after" in response.headers).toBe(json.retryable || "expiresAt" in json);
     } else if (described !== undefined) {
       expect(Object.keys(described)).toContain(String(status));
       const schema = described[status]!.body;

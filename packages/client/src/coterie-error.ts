@@ -14,7 +14,8 @@ import { shareInstances } from "@coterie/core";
  * - `VERSION_MISMATCH`: the key of a linearizable bucket has another version than `ifVersion`, which is in `version`.
  *   For a transaction, `mismatches` names the keys. Nothing was written.
  * - `FENCED`: the key was written with a higher `fence`, by a later holder or under another lock. Nothing was written.
- * - `OUT_OF_RANGE`: an increment would pass its `min` or `max`. `value` has the number. Nothing was counted.
+ * - `OUT_OF_RANGE`: an increment would pass its `min` or `max`. `value` has the number, and `expiresAtMs` its expiry.
+ *   Nothing was counted.
  * - `NOT_A_NUMBER`: the key of an increment has a value that is no whole number. Nothing was counted.
  * - `LOCKED`: somebody else held the lock for as long as the caller wanted to wait.
  * - `LOCK_LOST`: the cluster did not confirm the lock in time, so another one may take it.
@@ -63,6 +64,9 @@ export interface NodeRefusal {
   readonly builtShare?: number;
   /** For an increment that would pass its limit: the number that it has found. */
   readonly value?: number;
+  /** When that number expires, and how many milliseconds that was from the refusal, by the clocks of the nodes. */
+  readonly expiresAtMs?: number;
+  readonly expiresInMs?: number;
 }
 
 /** A key of a transaction whose condition does not hold. */
@@ -118,7 +122,10 @@ export class CoterieError extends Error {
   readonly required: number | undefined;
   /** Number of answers or durable copies that arrived. */
   readonly received: number | undefined;
-  /** The time after which another call makes sense, in milliseconds. An overloaded node has asked for it. */
+  /**
+   * The time after which another call makes sense, in milliseconds. An overloaded node has asked for it. With
+   * `OUT_OF_RANGE`, it is the time until the number expires, by the clocks of the nodes.
+   */
   readonly retryAfterMs: number | undefined;
   /** The operation id of the write. A retry with this id is the same write. Counters take none. */
   readonly operationId: string | undefined;
@@ -132,6 +139,8 @@ export class CoterieError extends Error {
   declare readonly mismatches?: readonly KeyMismatch[];
   /** With `OUT_OF_RANGE`: the number that the increment has found. */
   declare readonly value?: number;
+  /** With `OUT_OF_RANGE`: when that number expires, in milliseconds since the Unix epoch, if it has an expiry. */
+  declare readonly expiresAtMs?: number;
   readonly #reason: string | undefined;
 
   constructor(code: ErrorCode, message: string, detail: ErrorDetail = {}) {
@@ -140,13 +149,14 @@ export class CoterieError extends Error {
     this.retryable = detail.retryable ?? RETRYABLE.has(code);
     this.required = detail.required;
     this.received = detail.received;
-    this.retryAfterMs = detail.retryAfterMs;
+    this.retryAfterMs = detail.retryAfterMs ?? detail.refusal?.expiresInMs;
     this.operationId = detail.operationId;
     this.inDoubt = detail.inDoubt ?? code === "IN_DOUBT";
     this.refusal = detail.refusal;
     this.version = detail.version;
     if (detail.mismatches !== undefined) this.mismatches = detail.mismatches;
     if (detail.refusal?.value !== undefined) this.value = detail.refusal.value;
+    if (detail.refusal?.expiresAtMs !== undefined) this.expiresAtMs = detail.refusal.expiresAtMs;
     this.#reason = detail.reason;
   }
 

@@ -20,7 +20,7 @@ export { LEVEL_OF, LOWEST_RUNNING_LEVEL, RELEASE_OF_LEVEL } from "./feature-leve
 export { COMBINATIONS_MAX, type FieldTuples, fieldAt, tuplesAt } from "./field-path.ts";
 export { type Identity, identityInWords, identityOfUris, urisOfIdentity } from "./identity.ts";
 export { inLanes } from "./in-lanes.ts";
-export { namesMoment, sortableMoment } from "./iso-moment.ts";
+export { momentMsOf, namesMoment, sortableMoment, timeToText } from "./iso-moment.ts";
 export { checkJsonDepth, VALUE_DEPTH_MAX } from "./json-depth.ts";
 export {
   hasMethods,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { sortableMoment } from "./iso-moment.ts";
+import { momentMsOf, sortableMoment } from "./iso-moment.ts";
 
 test.each([
   "2030-03-01T00:00:00Z",
@@ -34,4 +34,11 @@ test("moments sort by time, also within a millisecond and in far years", () => {
     "+010000-01-01T00:00:00Z",
   ].map(sortableMoment);
   expect([...new Set(sorted)].sort()).toEqual(sorted);
+});
+
+test("only a real day with a time and a zone names a moment", () => {
+  for (const text of ["2030-01-31 13:00+01:00", "2030-01-31T12:00:00.0009Z[Europe/Berlin]"])
+    expect(momentMsOf(text), text).toBe(Date.UTC(2030, 0, 31, 12));
+  for (const text of ["2030-01-31", "2030-01-31T12:00:00", "2030-02-30T12:00:00.000Z", "12:00Z"])
+    expect(momentMsOf(text), text).toBeUndefined();
 });

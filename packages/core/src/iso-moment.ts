@@ -9,6 +9,7 @@ const ZONE = String.raw` ?(Z|UTC|([+-])([01]\d|2[0-3])(?::?([0-5]\d))?)(?:\[[^\]
 const ANY_FORM = new RegExp(`^${DAY}(?:${TIME}(?:${ZONE})?)?)?$`, "i");
 const USUAL_FORM = /^\d{4}-\d\d-\d\dT(?!24)\d\d:\d\d:[0-5]\d\.\d{3}Z$/;
 const DATE_MS_MAX = 8.64e15;
+const LAST_DATE_MS = Date.UTC(9999, 11, 31);
 
 /**
  * One text for all forms of a moment, which sorts by time: that of `toISOString`, followed by the digits below a
@@ -16,16 +17,30 @@ const DATE_MS_MAX = 8.64e15;
  */
 export function sortableMoment(text: string): string {
   const match = mayBeDate(text) && !USUAL_FORM.test(text) ? ANY_FORM.exec(text) : null;
-  if (match === null) return text;
+  const date = match && dateOf(match);
+  return date ? sortableDate(date) + (match[7] ?? "").slice(3).replace(/0+$/, "") : text;
+}
+
+/** The moment of a text with a date, a time and a zone, in milliseconds since the Unix epoch. */
+export function momentMsOf(text: string): number | undefined {
+  return namesMoment(text) ? dateOf(ANY_FORM.exec(text)!)?.getTime() : undefined;
+}
+
+/** A time in ISO 8601, in UTC. An expiry can lie beyond the years of four digits, and is then shown as their end. */
+export function timeToText(ms: number): string {
+  return new Date(Math.min(ms, LAST_DATE_MS)).toISOString();
+}
+
+/** Undefined if the calendar has no such day. */
+function dateOf(match: RegExpExecArray): Date | undefined {
   const [, year, month, day = 1, hour = 0, minute = 0, second = 0, fraction = ""] = match;
   const [sign, zoneHours = 0, zoneMinutes = 0] = match.slice(9);
   const aheadMinutes = (sign === "-" ? -1 : 1) * (60 * +zoneHours + +zoneMinutes);
   const date = new Date(0);
   date.setUTCFullYear(Number(year), Number(month) - 1, +day);
-  if (date.getUTCDate() !== +day) return text;
+  if (date.getUTCDate() !== +day) return undefined;
   date.setUTCHours(+hour, +minute - aheadMinutes, +second, +fraction.slice(0, 3).padEnd(3, "0"));
-  if (Number.isNaN(date.getTime())) return text;
-  return sortableDate(date) + fraction.slice(3).replace(/0+$/, "");
+  return Number.isNaN(date.getTime()) ? undefined : date;
 }
 
 /** Saves the patterns for most texts. A sign comes before the digits. */

@@ -1,5 +1,6 @@
 import type { Command } from "@commander-js/extra-typings";
 import type { RawRead } from "@coterie/client";
+import { timeToText } from "@coterie/core";
 import { bookmarkOption } from "../shared/connection/bookmark-file.ts";
 import { addClusterOptions } from "../shared/connection/cluster-options.ts";
 import { commandToPaste } from "../shared/connection/command-to-paste.ts";
@@ -150,9 +151,7 @@ function timesOf({ writtenAtMs, expiresAtMs }: RawRead["siblings"][number]): str
 }
 
 function dateOf(ms: number | undefined): string | undefined {
-  return ms === undefined
-    ? undefined
-    : new Date(Math.min(ms, Date.UTC(9999, 11, 31))).toISOString();
+  return ms === undefined ? undefined : timeToText(ms);
 }
 
 function time(ms: number): string {

@@ -12,7 +12,11 @@ import { printWritten } from "./write-result.ts";
 export function define(command: Command, terminal: Terminal): void {
   addTypedOptions(command, "counter")
     .argument("[by]", "whole number to add; write a negative one after --", wholeNumber, 1)
-    .option("--ttl <duration>", "count in fixed windows of this length: 1s, 1m, 1h, 1d", ttl)
+    .option(
+      "--ttl <duration>",
+      "lifetime of a new linearizable number, or length of a counter's fixed windows: 1s, 1m, 1h, 1d",
+      ttl,
+    )
     .option(
       "--min <n>",
       "in a linearizable bucket: fail if the new number would be lower",
@@ -59,6 +63,7 @@ creates the bucket, with mode types. If the answer is lost (exit code 5), the in
 before you repeat it.
 
 In a linearizable bucket, the new number is exact, and can have limits. At a limit, nothing is counted (exit code 4).
+A number that is beyond a limit may move towards it. --ttl counts from the first increment, and later ones keep the expiry.
 
 Examples:
   ${program} incr hits /home

@@ -16,9 +16,11 @@ export const incrementKey = endpoint({
   parameters: {
     ...KEY,
     by: whole(-SAFE, SAFE, "What to add. Default: 1.").optional(),
-    min: whole(-SAFE, SAFE, "The new number must not be lower.").optional(),
-    max: whole(-SAFE, SAFE, "The new number must not be higher.").optional(),
-    ttl: duration("Counts in fixed windows of this length.").optional(),
+    min: whole(-SAFE, SAFE, "The new number must not be lower, unless it rises.").optional(),
+    max: whole(-SAFE, SAFE, "The new number must not be higher, unless it falls.").optional(),
+    ttl: duration(
+      "A number without an expiry, such as a new one, expires after this time.",
+    ).optional(),
     ...FENCE,
     since: whole(0, SAFE, "For an Idempotency-Key: a recent version of the key.").optional(),
     ...IDEMPOTENCY_KEY,

@@ -12,6 +12,7 @@ import {
   type WriteOptions,
   type Written,
 } from "@coterie/client";
+import { timeToText } from "@coterie/core";
 import * as z from "zod";
 import {
   type Answer,
@@ -52,7 +53,6 @@ import {
   encodingSchema,
   stateSchema,
   stateToJson,
-  timeToText,
   UNSEEN,
   valueOfBody,
 } from "../values.ts";

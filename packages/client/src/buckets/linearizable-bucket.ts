@@ -269,8 +269,9 @@ export class LinearizableBucket<T, Queries = any> extends ReadableBucket<
 
   /**
    * Adds a whole number to the number of a key, and returns the exact new `value`. An absent key counts as 0. If that
-   * value would be below `min` or above `max`, the call fails with `OUT_OF_RANGE`. After `IN_DOUBT`, call again through
-   * this store with the error's `operationId`: the increment counts once.
+   * value would be below `min` or above `max`, the call fails with `OUT_OF_RANGE`. But a number that is beyond a limit
+   * may move towards it. After `IN_DOUBT`, call again through this store with the error's `operationId`: the increment
+   * counts once.
    *
    * @example
    * const { value: left } = await stock.increment("apples", -3, { min: 0 });

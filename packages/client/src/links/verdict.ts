@@ -116,6 +116,8 @@ export function judgeFailure(failure: Failure, writes: boolean): Unfinished {
     ...(failure.voidBelow !== undefined && { voidBelow: failure.voidBelow }),
     ...(failure.builtShare !== undefined && { builtShare: failure.builtShare }),
     ...(failure.value !== undefined && { value: failure.value }),
+    ...(failure.expiresAtMs !== undefined && { expiresAtMs: failure.expiresAtMs }),
+    ...(failure.expiresInMs !== undefined && { expiresInMs: failure.expiresInMs }),
     ...(failure.mismatches.length > 0 && { mismatches: failure.mismatches }),
   };
   const final = { type: "final", detail, refusal } as const;

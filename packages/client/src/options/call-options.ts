@@ -124,12 +124,12 @@ export interface LinearizablePutOptions extends LinearizableWriteOptions {
 }
 
 export interface IncrementOptions extends Omit<LinearizableWriteOptions, "ifVersion"> {
-  /** If the new number would be below this one, the call fails with `OUT_OF_RANGE`. */
+  /** If the new number would be below this one, the call fails with `OUT_OF_RANGE`, unless it raises the number. */
   readonly min?: number | undefined;
-  /** If the new number would be above this one, the call fails with `OUT_OF_RANGE`. */
+  /** If the new number would be above this one, the call fails with `OUT_OF_RANGE`, unless it lowers the number. */
   readonly max?: number | undefined;
   /**
-   * Counts in fixed windows of so many milliseconds: a number without an expiry expires at the next multiple of it.
+   * How long a number without an expiry, such as a new one, lives from this increment on, in milliseconds.
    * An increment never changes an expiry that the number has.
    */
   readonly ttlMs?: number | undefined;

@@ -1,4 +1,11 @@
-import { LEVEL_OF, type NodeId, type Random, randomBytes, toHex } from "@coterie/core";
+import {
+  durationToText,
+  LEVEL_OF,
+  type NodeId,
+  type Random,
+  randomBytes,
+  toHex,
+} from "@coterie/core";
 import { ALL_REGIONS } from "@coterie/hash-ring/internal";
 import type {
   ChangeOutcome,
@@ -44,7 +51,10 @@ import type { LinearizableRanges } from "./linearizable-ranges.ts";
 
 export interface LinearizableRequestsParts extends ForwardingParts {
   readonly random: Random;
-  readonly clockCheck: Pick<ClockCheck, "clusterMs" | "mayHaveExpired">;
+  readonly clockCheck: Pick<
+    ClockCheck,
+    "clusterMs" | "latestMs" | "mayHaveExpired" | "unsureUntilMs"
+  >;
   readonly cluster: Pick<Cluster, "ring">;
   readonly peers: ForwardingParts["peers"] & Pick<Peers, "refuses" | "isThin">;
   readonly linearizableCoordinator: LinearizableCoordinator;
@@ -240,7 +250,7 @@ export class LinearizableRequests {
         answer(
           outcome.type === "ok"
             ? answerOf(outcome, attempt)
-            : refusalOf(outcome, attempt, increment),
+            : refusalOf(outcome, attempt, increment, clockCheck.clusterMs || clockCheck.latestMs),
         );
       linearizableCoordinator.beginChange(key, change, deadlineMs, (outcome) => {
         if (outcome.type !== "failed" || outcome.blockedBy === undefined)
@@ -365,14 +375,20 @@ function refusalOf(
   outcome: Exclude<ChangeOutcome, Changed>,
   request: ChangeRequest,
   increment: Increment | undefined,
+  nowMs: number,
 ): Failure {
   switch (outcome.type) {
     case "outOfRange": {
-      const { value } = outcome;
+      const { value, expiresAtMs } = outcome;
       const { by, min, max } = increment!;
       const limit = value + by < min ? `below ${min}` : `above ${max}`;
       const detail = `the key has the number ${value}, and adding ${by} would leave it ${limit}: nothing was counted`;
-      return failure(Error_Code.OUT_OF_RANGE, detail, { value });
+      if (expiresAtMs === undefined) return failure(Error_Code.OUT_OF_RANGE, detail, { value });
+      const expiresInMs = Math.max(0, Math.ceil(expiresAtMs - nowMs));
+      const left = durationToText(1_000 * Math.ceil(expiresInMs / 1_000));
+      const expiry = expiresInMs > 0 ? `expires in ${left}` : "has expired since";
+      const facts = { value, expiresAtMs, expiresInMs };
+      return failure(Error_Code.OUT_OF_RANGE, `${detail}. The number ${expiry}`, facts);
     }
     case "notANumber":
       return failure(

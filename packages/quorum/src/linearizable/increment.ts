@@ -2,18 +2,19 @@
 import { type ByteReader, type ByteWriter, decodeUtf8, whyRounded } from "@coterie/core";
 import type { ValueEncoding } from "@coterie/versions";
 
-/** Adds to the number of a key, unless the sum lies outside the limits. All numbers are safe integers. */
+/** Adds to the number of a key, within limits. All numbers are safe integers. */
 export interface Increment {
   readonly by: number;
   readonly min: number;
   readonly max: number;
-  /** A number without an expiry gets one: the next multiple of this many milliseconds. */
+  /** A number without an expiry gets one: this many milliseconds after the increment. */
   readonly ttlMs: number | undefined;
 }
 
-/** Why an increment has changed nothing. `value` is the number that it has found. */
+/** Why an increment has changed nothing. `value` and `expiresAtMs` are those of the number that it has found. */
 export type IncrementRefusal =
-  { readonly type: "outOfRange"; readonly value: number } | { readonly type: "notANumber" };
+  | { readonly type: "outOfRange"; readonly value: number; readonly expiresAtMs?: number }
+  | { readonly type: "notANumber" };
 
 export type IncrementResult =
   { readonly type: "counted"; readonly value: number } | IncrementRefusal;
@@ -24,19 +25,27 @@ const NUMBER = /^\s*-?\d[\d.eE+-]*\s*$/;
 /** By their stored numbers. 0 stands for a change that is no increment. */
 const TYPES = [undefined, "counted", "outOfRange", "notANumber"] as const;
 const NEGATIVE = 4;
+/** A refusal has found the expiry that the key has now. An earlier expiry is not stored, because its number is gone. */
+const SAME_EXPIRY = 8;
 
 interface Stored {
   readonly value: Uint8Array;
   readonly encoding: ValueEncoding;
+  readonly expiresAtMs: number | undefined;
 }
 
-/** What an increment makes of a value. An absent key counts as 0. */
+/** What an increment makes of a value. An absent key counts as 0. A number beyond a limit may move towards it. */
 export function resultOf({ by, min, max }: Increment, stored: Stored | undefined): IncrementResult {
   const value = stored === undefined ? 0 : wholeNumberIn(stored);
   if (value === undefined) return { type: "notANumber" };
-  // A sum that is rounded is no safe integer, so it lies outside all limits.
+  // A sum that is rounded is no safe integer, so it has passed the limit in its direction.
   const sum = value + by;
-  return min <= sum && sum <= max ? { type: "counted", value: sum } : { type: "outOfRange", value };
+  if ((min <= sum || by > 0) && (sum <= max || by < 0)) return { type: "counted", value: sum };
+  return outOfRange(value, stored?.expiresAtMs);
+}
+
+function outOfRange(value: number, expiresAtMs: number | undefined): IncrementRefusal {
+  return { type: "outOfRange", value, ...(expiresAtMs !== undefined && { expiresAtMs }) };
 }
 
 function wholeNumberIn({ value, encoding }: Stored): number | undefined {
@@ -48,20 +57,27 @@ function wholeNumberIn({ value, encoding }: Stored): number | undefined {
   return Number.isSafeInteger(number) && whyRounded(text) === undefined ? number + 0 : undefined;
 }
 
-/** The end of the window in which an increment counts at this time. Undefined if it has no windows. */
-export function windowEndMs({ ttlMs }: Increment, nowMs: number): number | undefined {
-  return ttlMs && (Math.floor(nowMs / ttlMs) + 1) * ttlMs;
-}
-
-export function writeResult(writer: ByteWriter, result: IncrementResult | undefined): void {
+/** `expiresAtMs` is that of the key's present value, here and in `readResult`. */
+export function writeResult(
+  writer: ByteWriter,
+  result: IncrementResult | undefined,
+  expiresAtMs: number | undefined,
+): void {
   const value = result !== undefined && "value" in result ? result.value : 0;
-  writer.uint8(TYPES.indexOf(result?.type) + (value < 0 ? NEGATIVE : 0)).varint(Math.abs(value));
+  const isSame = result?.type === "outOfRange" && expiresAtMs && result.expiresAtMs === expiresAtMs;
+  const flags = (value < 0 ? NEGATIVE : 0) + (isSame ? SAME_EXPIRY : 0);
+  writer.uint8(TYPES.indexOf(result?.type) + flags).varint(Math.abs(value));
 }
 
-export function readResult(reader: ByteReader): IncrementResult | undefined {
+export function readResult(
+  reader: ByteReader,
+  expiresAtMs: number | undefined,
+): IncrementResult | undefined {
   const flags = reader.uint8();
   const size = reader.varint();
   const type = TYPES[flags % NEGATIVE];
   if (type === undefined) return undefined;
-  return type === "notANumber" ? { type } : { type, value: flags & NEGATIVE ? -size : size };
+  const value = flags & NEGATIVE ? -size : size;
+  if (flags & SAME_EXPIRY) return outOfRange(value, expiresAtMs);
+  return type === "notANumber" ? { type } : { type, value };
 }

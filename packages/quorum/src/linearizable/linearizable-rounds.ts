@@ -423,7 +423,7 @@ export class LinearizableRounds {
     before: { readonly state: LinearizableState | undefined; readonly droppedBefore: number },
     counter: number,
   ): Plan | undefined {
-    const { clock, histories } = this.#tools;
+    const { clock, histories, expiryDoubt } = this.#tools;
     const epoch = epochOf(counter);
     const newestVersion = this.#tools.counters.newest(epoch);
     const monotonicMs = clock.monotonicMs();
@@ -434,10 +434,11 @@ export class LinearizableRounds {
     const effects = new Map<PendingChange | PendingStep, ChangeEffect | StepEffect>();
     const { droppedBefore } = before;
     let state = unlessExpired(before.state, counter, clock);
-    const nowMs = clock.nowMs();
+    // A time to live must not begin early, so it begins at the latest time that may have passed.
+    const nowMs = expiryDoubt?.unsureUntilMs(clock.nowMs()) || clock.nowMs();
     for (const request of inTime) {
       if (request.kind === "read") continue;
-      if (isUndecidable(request, state, this.#tools.expiryDoubt, nowMs)) {
+      if (isUndecidable(request, state, expiryDoubt)) {
         request.giveUp("unreachable", EXPIRY_UNSURE);
         continue;
       }

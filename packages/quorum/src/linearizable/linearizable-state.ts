@@ -7,7 +7,6 @@ import {
   type IncrementRefusal,
   type IncrementResult,
   resultOf,
-  windowEndMs,
 } from "./increment.ts";
 import type { Attempt, ListedCommit, NotedRefusal, Ticket } from "./transaction-marks.ts";
 
@@ -168,7 +167,7 @@ export interface Circumstances {
   readonly newestVersion?: number;
   /** A longer memory shows that the change was not applied above its floor: see `KeyHistories`. */
   readonly isUnlisted?: boolean;
-  /** The time at which an increment counts. Values that have expired by then are deleted already. */
+  /** The time at which an increment counts, and from which its time to live runs. */
   readonly nowMs?: number;
 }
 
@@ -227,11 +226,12 @@ function incremented(
     const noted = { operationId: change.operationId, content: before.content, fence: undefined };
     return { ...result, state: withChange(before, noted, version, result) };
   }
+  const { ttlMs } = increment;
   const content: LinearizableContent = {
     value: encodeUtf8(`${result.value}`),
     encoding: "json",
     writtenAtMs: nowMs,
-    expiresAtMs: before.content?.expiresAtMs ?? windowEndMs(increment, nowMs),
+    expiresAtMs: before.content?.expiresAtMs ?? (ttlMs && Math.floor(nowMs) + ttlMs),
   };
   const state = withChange(before, { ...change, content }, version, result);
   return { type: "changed", version, value: result.value, state };
@@ -391,6 +391,8 @@ export function isExpired(state: LinearizableState | undefined, nowMs: number): 
 /** Tells of a time that has not passed on the clock of the cluster, whether the node cannot be sure of that. */
 export interface ExpiryDoubt {
   mayHaveExpired(expiresAtMs: number): boolean;
+  /** The latest time that may have passed, if that is notably later than `passedMs`. Otherwise 0. */
+  unsureUntilMs(passedMs: number): number;
 }
 
 export const EXPIRY_UNSURE =

@@ -2,7 +2,7 @@ import type { Failed, FailureReason } from "../outcomes.ts";
 import type { Receipt } from "../receipt.ts";
 import type { RequestTimers, TimedRequest } from "../request-timers.ts";
 import type { KeyStep, StepResult } from "../transactions/steps.ts";
-import { type IncrementRefusal, windowEndMs } from "./increment.ts";
+import type { IncrementRefusal } from "./increment.ts";
 import {
   type ChangeEffect,
   type ExpiryDoubt,
@@ -240,21 +240,14 @@ export class PendingStep extends PendingWrite<StepOutcome> {
 
 export type Pending = PendingRead | PendingChange | PendingStep;
 
-/**
- * Whether the request depends on a value that may have expired, or would count in a window that may be over. No value
- * expires under an intent.
- */
+/** Whether the request depends on a value that may have expired. No value expires under an intent. */
 export function isUndecidable(
   request: PendingChange | PendingStep,
   state: LinearizableState | undefined,
   doubt: ExpiryDoubt | undefined,
-  nowMs: number,
 ): boolean {
-  if (state?.intent !== undefined) return false;
+  if (state?.intent !== undefined || !mayHaveExpired(state, doubt)) return false;
   const asked = request.kind === "change" ? request.change : request.step;
-  if ("increment" in asked && asked.increment !== undefined) {
-    const endMs = state?.content?.expiresAtMs ?? windowEndMs(asked.increment, nowMs);
-    return endMs !== undefined && doubt?.mayHaveExpired(endMs) === true;
-  }
-  return mayHaveExpired(state, doubt) && "ifVersion" in asked && asked.ifVersion !== undefined;
+  if ("increment" in asked && asked.increment !== undefined) return true;
+  return "ifVersion" in asked && asked.ifVersion !== undefined;
 }

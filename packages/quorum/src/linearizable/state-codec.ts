@@ -63,7 +63,7 @@ export function encodeState(state: LinearizableState): Uint8Array {
   if (refusals !== undefined) writeRefusals(writer, refusals);
   if (hasResults) {
     writer.uint8(changes.length);
-    for (const { result } of changes) writeResult(writer, result);
+    for (const { result } of changes) writeResult(writer, result, content.expiresAtMs);
   }
   return writer.raw(content?.value ?? NO_VALUE).finish();
 }
@@ -114,7 +114,7 @@ export function decodeState(bytes: Uint8Array): LinearizableState {
   if (marks & COMMITS) state.commits = readCommits(reader);
   if (marks & REFUSALS) state.refusals = readRefusals(reader);
   for (let i = 0, count = marks & RESULTS ? reader.uint8() : 0; i < count; i++) {
-    const result = readResult(reader);
+    const result = readResult(reader, content?.expiresAtMs);
     if (i >= changes.length) throw new CodecError("a linearizable key with too many results");
     if (result !== undefined) changes[i] = { ...changes[i]!, result };
   }

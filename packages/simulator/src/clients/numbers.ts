@@ -12,6 +12,8 @@ const [CALLS_MAX, DOUBTS_MAX] = [60, 3];
 const REPEATS_MAX = 4;
 const FROZEN_MS_MAX = 800;
 const STOCK = { min: 0, max: 6 };
+/** Some calls have narrower limits, beyond which the stock may be already. */
+const LIMITS = [STOCK, STOCK, { min: 0, max: 2 }, { min: 4, max: 6 }];
 const SETTLING: readonly string[] = ["OUT_OF_RANGE", "VERSION_MISMATCH"];
 
 type Numbers = LinearizableBucket<number>;
@@ -83,7 +85,9 @@ class NumberClients {
       const set = (value === 0 ? bucket.delete(name) : bucket.put(name, value)).then(() => value);
       return this.#record(client, key, { type: "set", value }, this.#once("set", key, set));
     }
-    const terms = isStock ? { by: pick(random, [-3, -1, 2, 4]), ...STOCK } : { by: 1 };
+    const terms = isStock
+      ? { by: pick(random, [-3, -1, 2, 4]), ...pick(random, LIMITS) }
+      : { by: 1 };
     const input = { type: "add", ...terms } as const;
     return this.#record(client, key, input, this.#increment(bucket, key, input));
   }

@@ -12,7 +12,7 @@ export interface NumberOutput {
   readonly isRefused: boolean;
 }
 
-/** One number that can be read, set, and changed within limits. */
+/** One number that can be read, set, and changed within limits. Beyond a limit, it may only move towards it. */
 export const numberModel: SequentialModel<number, NumberInput, NumberOutput> = {
   initial: 0,
   step(before, input, output) {
@@ -20,7 +20,10 @@ export const numberModel: SequentialModel<number, NumberInput, NumberOutput> = {
     let isRefused = false;
     if (input.type === "add") {
       const { by, min = -Infinity, max = Infinity } = input;
-      isRefused = before + by < min || before + by > max;
+      const distanceOf = (number: number): number => Math.max(min - number, number - max, 0);
+      const overshoots = before > max ? before + by < min : before + by > max;
+      const isNearer = distanceOf(before + by) < distanceOf(before) && !overshoots;
+      isRefused = distanceOf(before + by) > 0 && !isNearer;
       if (!isRefused) value += by;
     }
     const fits = output === undefined || (output.value === value && output.isRefused === isRefused);

@@ -15,6 +15,11 @@ export const NUMBER_MUTATIONS: readonly Mutation[] = [
     "numbers: a repeat is told the newest number of its key",
     edit(STATE, "changes.find((each) => each.version === version)", "changes.at(-1)"),
   ),
+  mutationIn(
+    SEEDS,
+    "numbers: a number above its maximum cannot move towards it",
+    edit("quorum/linearizable/increment.js", "(sum <= max || by < 0)", "sum <= max"),
+  ),
   mutationShownBy(
     { file: "linearizable/numbers.test.ts", title: "a repeat in another process" },
     "numbers: a process that does not know an operation repeats it with a floor of its own",
@@ -25,8 +30,8 @@ export const NUMBER_MUTATIONS: readonly Mutation[] = [
     ),
   ),
   mutationShownBy(
-    { file: "linearizable/numbers.test.ts", title: "begins anew with each window" },
+    { file: "linearizable/numbers.test.ts", title: "begins anew when its time is over" },
     "numbers: an increment without a ttl removes the expiry of its key",
-    edit(STATE, "before.content?.expiresAtMs ?? windowEndMs", "windowEndMs"),
+    edit(STATE, "before.content?.expiresAtMs ?? (ttlMs", "(ttlMs"),
   ),
 ];

@@ -1,5 +1,6 @@
 import type { CoterieError } from "@coterie/client";
 import { ADVICE_IF_SILENT } from "@coterie/client/core";
+import { timeToText } from "@coterie/core";
 import { CliError, type ErrorCode } from "../../cli-error.ts";
 
 const CODES: Readonly<Record<CoterieError["code"], ErrorCode>> = {
@@ -63,10 +64,11 @@ export function cliErrorOf(
 ): CliError {
   const { code, inDoubt, refusal, required = 0, received, retryAfterMs = 0, operationId } = error;
   const precise = REFUSALS[refusal?.code ?? ""] ?? CODES[code];
-  const { version, value, mismatches } = error;
+  const { version, value, expiresAtMs, mismatches } = error;
   const facts = {
     ...(version === undefined ? {} : { version }),
     ...(value === undefined ? {} : { value }),
+    ...(expiresAtMs === undefined ? {} : { expiresAt: timeToText(expiresAtMs) }),
     ...(mismatches && { mismatches }),
     ...(required > 0 ? { required, received } : {}),
     ...(retryAfterMs > 0 ? { retryAfterMs } : {}),

@@ -24,6 +24,9 @@ export interface FailureDetail {
   voidBelow?: number | undefined;
   /** The number that an increment has found. */
   value?: number;
+  /** When that number expires, and how long that is from now. */
+  expiresAtMs?: number;
+  expiresInMs?: number;
 }
 
 /** Makes a failure as a message. `message` is a sentence that says what failed and what to do. */

@@ -9,6 +9,7 @@ import type { Message } from "../../../src/recording/messages.ts";
 import { Scenario, type ScenarioOptions } from "../../../src/scenario/scenario.ts";
 
 const SAFE = Number.MAX_SAFE_INTEGER;
+const HOUR_MS = 3_600_000;
 const OWN_ID = "ab".repeat(16);
 
 let scenario: Scenario;
@@ -21,6 +22,7 @@ const done = <T>(call: Promise<T>) => scenario.world.until(call, 120_000);
 const told = <T>(call: Promise<T>) => done(orError(call));
 const open = (at: Store) => at.bucket<number>("linearizable", { mode: "linearizable" });
 const stored = async (key = "k") => ({ value: undefined, ...(await done(numbers.get(key))) });
+const expiry = async () => ({ expiresAtMs: undefined, ...(await stored()) }).expiresAtMs;
 
 async function program(name: string): Promise<Store> {
   const { world, cluster } = scenario;
@@ -155,20 +157,105 @@ it("wrong numbers, options and buckets are refused with the reason", async () =>
   expect(await stored()).toMatchObject({ kind: "absent" });
 });
 
-it("a quota begins anew with each window, and an increment keeps an expiry", async () => {
+it("a number beyond a limit may move towards it, and in no other way", async () => {
+  await begin();
+  const after = async (value: number, by: number) => {
+    await done(numbers.put("k", value));
+    const result = await told(numbers.increment("k", by, { min: 3, max: 5 }));
+    return result instanceof CoterieError
+      ? result.message.match(/(below|above) \d/)?.[0]
+      : result.value;
+  };
+  expect([await after(9, -1), await after(9, -6), await after(0, 1)]).toEqual([8, 3, 1]);
+  for (const [value, by, limit] of [
+    [9, 1, "above 5"],
+    [9, 0, "above 5"],
+    [9, -7, "below 3"],
+    [0, -1, "below 3"],
+    [0, 0, "below 3"],
+    [0, 6, "above 5"],
+  ] as const)
+    expect(await after(value, by), `${value} + ${by}`).toBe(limit);
+});
+
+it("a quota lives from its first increment on, and begins anew when its time is over", async () => {
   await begin();
   const use = () => told(numbers.increment("k", 1, { max: 2, ttlMs: 60_000 }));
   const { time } = scenario.world;
-  await scenario.run(61_000 - (time.nowMs() % 60_000));
-  const expiresAtMs = time.nowMs() - (time.nowMs() % 60_000) + 60_000;
+  await scenario.run(90_000 - (time.nowMs() % 60_000));
+  const firstMs = time.nowMs();
   await use();
   await scenario.run(50_000);
   await done(numbers.increment("k"));
-  expect(await stored()).toMatchObject({ value: 2, expiresAtMs });
-  expect(await use()).toMatchObject({ code: "OUT_OF_RANGE" });
-  await scenario.run(10_000);
+  const expiresAtMs = (await expiry())!;
+  expect(expiresAtMs).toBeCloseTo(firstMs + 60_000, -3);
+  const refusal = (await use()) as CoterieError;
+  expect(refusal).toMatchObject({ code: "OUT_OF_RANGE", value: 2, expiresAtMs, retryable: false });
+  expect(refusal.message).toContain("The number expires in 10s");
+  await scenario.run(refusal.retryAfterMs!);
   expect(await use()).toMatchObject({ value: 1, kind: "written" });
-  expect(await stored()).toMatchObject({ expiresAtMs: expiresAtMs + 60_000 });
+  expect(await expiry()).toBeCloseTo(firstMs + 120_000, -3);
+});
+
+it("an increment keeps the expiry of a put, and gives one to a number that has none", async () => {
+  await begin();
+  const nowMs = Math.floor(scenario.world.time.nowMs());
+  await done(numbers.put("k", 1, { expiresAtMs: nowMs + HOUR_MS }));
+  await done(numbers.increment("k", 1, { ttlMs: 5_000 }));
+  expect(await expiry()).toBe(nowMs + HOUR_MS);
+  await done(numbers.transact(async (tx) => tx.put("k", 1)));
+  const refusal = await told(numbers.increment("k", 1, { max: 1, ttlMs: 5_000 }));
+  expect(refusal).toMatchObject({ code: "OUT_OF_RANGE", retryAfterMs: undefined });
+  expect(refusal).not.toHaveProperty("expiresAtMs");
+  await done(numbers.increment("k", 1, { ttlMs: 5_000 }));
+  expect(await expiry()).toBeCloseTo(nowMs + 5_000, -3);
+});
+
+it("repeats change no expiry, and a repeated refusal never tells that of another number", async () => {
+  await begin();
+  const { version: sinceVersion } = await done(numbers.put("k", 0));
+  const terms = { max: 1, ttlMs: HOUR_MS, sinceVersion, retry: true };
+  const first = () => attempt({ ...terms, operationId: new Uint8Array(16).fill(8) });
+  await first();
+  const refusal = { code: Error_Code.OUT_OF_RANGE, value: 1, expiresAtMs: (await expiry())! };
+  expect(await attempt(terms)).toMatchObject(refusal);
+  await done(numbers.increment("k", -1));
+  await restart();
+  expect(await first()).toMatchObject({ value: 1 });
+  expect(await expiry()).toBe(refusal.expiresAtMs);
+  expect(await attempt(terms, "n2")).toMatchObject(refusal);
+  await done(numbers.put("k", 0, { ttlMs: 2 * HOUR_MS }));
+  await restart();
+  const late = await attempt(terms);
+  expect(late).toMatchObject({ code: Error_Code.OUT_OF_RANGE, value: 1 });
+  expect(late).not.toHaveProperty("expiresAtMs");
+});
+
+it.each([HOUR_MS, -HOUR_MS])(
+  "a coordinator whose clock is off by %i ms counts by the others",
+  async (offMs) => {
+    await begin();
+    const { coordinator } = (await done(numbers.increment("k"))).receipt;
+    scenario.machine(coordinator).clock.offsetMs += offMs;
+    await scenario.run(30_000);
+    const nowMs = scenario.world.time.nowMs();
+    const use = () => told(numbers.increment("k", 1, { max: 2, ttlMs: 2 * HOUR_MS }));
+    expect(await use()).toMatchObject({ receipt: { coordinator } });
+    const { expiresAtMs, retryAfterMs } = (await use()) as CoterieError;
+    expect(expiresAtMs).toBeCloseTo(nowMs + 2 * HOUR_MS, -3);
+    expect(retryAfterMs).toBeCloseTo(2 * HOUR_MS, -3);
+  },
+);
+
+it("a time to live does not begin early if one of two clocks is behind, and the third is unknown", async () => {
+  await begin();
+  scenario.crash("n1", "n2", "n3");
+  scenario.machine("n2").clock.offsetMs -= HOUR_MS;
+  await scenario.start("n1", "n2");
+  await scenario.run(30_000);
+  const nowMs = scenario.world.time.nowMs();
+  await done(numbers.increment("k", 1, { ttlMs: 2 * HOUR_MS }));
+  expect(await expiry()).toBeCloseTo(nowMs + 2 * HOUR_MS, -4);
 });
 
 it("an increment obeys and raises the fence of its key", async () => {

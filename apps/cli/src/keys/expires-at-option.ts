@@ -1,5 +1,5 @@
-/// <reference lib="esnext.temporal" />
 import { InvalidArgumentError, Option } from "@commander-js/extra-typings";
+import { momentMsOf } from "@coterie/core";
 
 const EXAMPLE = "2030-01-31T12:00:00Z";
 
@@ -11,10 +11,9 @@ export function expiresAtOption(): Option<"--expires-at <time>", undefined, unde
 }
 
 function timeMs(text: string): number {
-  try {
-    // To the SDK, 0 means that the value never expires.
-    return Temporal.Instant.from(text).epochMilliseconds || 1;
-  } catch {
+  const ms = momentMsOf(text);
+  if (ms === undefined)
     throw new InvalidArgumentError(`It is not a time with its zone, such as ${EXAMPLE}.`);
-  }
+  // To the SDK, 0 means that the value never expires.
+  return ms || 1;
 }

@@ -20,6 +20,7 @@ describe("values", () => {
     ["empty text", TEXT, "", "text/plain; charset=utf-8"],
     ["what curl -d sends", FORM, "milk", "text/plain; charset=utf-8"],
     ["a number from curl -d", FORM, "5", "application/json"],
+    ["a release from curl -d", FORM, "1.10", "text/plain; charset=utf-8"],
     ["a number as text", TEXT, "5", "text/plain; charset=utf-8"],
     [
       "a page, as text",

@@ -1,6 +1,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { keepsItsValue, findRounded as roundedOf } from "./rounded-numbers.ts";
+import { isJsonScalar, keepsItsValue, findRounded as roundedOf } from "./rounded-numbers.ts";
+import { encodeUtf8 } from "./utf8.ts";
 
 test.each([
   "1234567890123456789",
@@ -86,4 +87,11 @@ test("a number with a million digits is judged", () => {
   expect(
     roundedOf(`[0.${"1".repeat(1e6)},1.${"0".repeat(1e6)},0e${"9".repeat(1e6)}]`),
   ).toHaveLength(1);
+});
+
+test("a word is a number only if the number has all its digits", () => {
+  const isNumber = (word: string): boolean => isJsonScalar(encodeUtf8(word));
+  const numbers = ["0", "10", "-0.5", "1.01", "0.0000001"];
+  const texts = ["1.10", "1.0", "0.0", "-0", "007", "1e5", "+1", ".5", "1.", "9007199254740993"];
+  expect([...numbers, ...texts].filter(isNumber)).toEqual(numbers);
 });

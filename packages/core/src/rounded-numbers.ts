@@ -151,12 +151,13 @@ function endOfString(text: string, start: number): number {
 }
 
 /**
- * Whether a value that came without a type is a number, `true` or `false`, and so is stored as JSON. `007`, `1e5` and a
- * number that JavaScript would round are more likely ids, and stay text.
+ * Whether a value or an item that came without a type is a number, `true` or `false`, and so is stored as JSON. A
+ * program that reads a number must get all that was typed. So `007`, `1.10`, `-0`, `1e5` and a number that JavaScript
+ * would round stay text. They may be ids or the names of releases.
  */
 export function isJsonScalar(bytes: Uint8Array): boolean {
   if (bytes.length > 32) return false;
   const text = String.fromCharCode(...bytes);
   if (text === "true" || text === "false") return true;
-  return /^-?(0|[1-9]\d*)(\.\d+)?$/.test(text) && keepsItsValue(text);
+  return /^-?(0|[1-9]\d*)(\.\d*[1-9])?$/.test(text) && text !== "-0" && keepsItsValue(text);
 }

@@ -68,7 +68,8 @@ test("put stores a number as a number, and what looks like an id as text", async
   await quota.get("acme");
   const cases = {
     "5": 5,
-    "0.50": 0.5,
+    "0.5": 0.5,
+    "1.10": "1.10",
     true: true,
     "007": "007",
     "1e5": "1e5",

@@ -31,6 +31,24 @@ describe("data types on the command line", () => {
     expect(await run("get", "posts", "p1")).toBe('{"more":{"ids":[7]},"tags":["new"]}');
   });
 
+  test("a word is a number as for put, and a removal takes the number and the text", async () => {
+    await run("add", "baskets", "ids", "7", "8", "1.10", "true");
+    await run("add", "baskets", "ids", "7", "8", "9", "--text-value");
+    expect(await items("ids")).toEqual(expect.arrayContaining([7, "7", 8, "8", "9", "1.10", true]));
+    await run("remove", "baskets", "ids", "8", "9", "1.10", "true");
+    await run("remove", "baskets", "ids", "7", "--text-value");
+    expect(await items("ids")).toEqual([7]);
+  });
+
+  test("a refused increment says when its number expires", async () => {
+    await run("bucket", "create", "quotas", "--mode", "linearizable");
+    const use = ["incr", "quotas", "ada", "--max", "1", "--ttl", "1h"];
+    await run(...use);
+    expect(await run(...use)).toMatch(/^4: .*The number expires in (1h|59m)/);
+    const { expiresAt } = JSON.parse(await run("get", "quotas", "ada", "--json"));
+    expect(await run(...use, "--json")).toContain(`"expiresAt":"${expiresAt}"`);
+  });
+
   test("many additions at once are all there", async () => {
     const all = Array.from({ length: 20 }, (_, i) => `item-${i}`).sort();
     await Promise.all(all.map((item) => run("add", "baskets", "bob", item)));

@@ -29,8 +29,11 @@ export const help = (program: string): string => `
 A set merges by itself: nothing that is added at the same time is lost, also while nodes cannot reach one another. The
 first use creates the bucket, with mode types. \`get\` prints the set as JSON.
 
+As with \`put\`, a number such as 5 or -0.5, true and false are stored as JSON. Other words are text, also 007 and 1.10.
+
 Examples:
   ${program} add baskets alice milk eggs
+  ${program} add zips north 10115 --text-value
   ${program} add posts p1 new --field tags
   ${program} add online lobby alice --ttl 5m
   ${program} get baskets alice`;

@@ -106,7 +106,8 @@ export const help = (program: string): string => `
 In a bucket with siblings, a write without --context or --replace replaces nothing: if the key has a value, both are
 kept. In other buckets it replaces the value. In a linearizable one, --if-version takes the place of --context.
 
-A number such as 5 or -0.5, true and false are stored as JSON. Other values are stored as text, or as bytes.
+A number such as 5 or -0.5, true and false are stored as JSON. Other values are stored as text, or as bytes. So are
+007 and 1.10, because a number would lose their zeros. --json-value stores a price such as 9.90 as a number.
 
 Examples:
   ${program} put carts alice milk

@@ -13,23 +13,28 @@ import { printWritten } from "./write-result.ts";
 export function define(command: Command, terminal: Terminal): void {
   addSetOptions(command).action(async (name, key, items, options) => {
     const at = new ValueAt(set<unknown>(), options);
-    const removed = itemsOf(items, options);
+    // Without a flag, the word 8 names both the number and the text, so that neither stays behind.
+    const meanings = itemsOf(items, options).map((item, i) =>
+      options.jsonValue ? [item] : [...new Set([item, items[i]])],
+    );
     const { w } = options;
     const written = await withFailFastStore(options, async (store, asked) => {
       await existingBucket(store, name);
       const bucket = inGroup(store.bucket(name, { type: at.type }), options.group);
       const seen = await bucket.get(key, readForWrite(asked(), store.rawBucket(name)));
       const there = at.valueIn(seen.value);
-      const missing = items.filter(
-        (_, i) => !there.some((item) => isDeepStrictEqual(item, removed[i])),
+      const found = meanings.map((each) =>
+        each.filter((meant) => there.some((item) => isDeepStrictEqual(item, meant))),
       );
+      const missing = items.filter((_, i) => found[i]!.length === 0);
       if (missing.length > 0) {
-        const list = missing.map((item) => `"${visible(item)}"`).join(", ");
+        const quote = options.jsonValue ? "" : '"';
+        const list = missing.map((item) => quote + visible(item) + quote).join(", ");
         const doubt = seen.receipt.intersects ? "" : ", but too few primaries answered to be sure";
         throw new CliError("not_found", `the set has no ${list}${doubt}: nothing was removed`);
       }
       const change = { ...asked(), w, seen };
-      return bucket.update(key, (changes) => at.changesOf(changes).remove(...removed), change);
+      return bucket.update(key, (changes) => at.changesOf(changes).remove(...found.flat()), change);
     });
     printWritten(terminal, options.json === true, "removed", written);
   });
@@ -38,6 +43,8 @@ export function define(command: Command, terminal: Terminal): void {
 export const help = (program: string): string => `
 The command reads the key first, and removes what it found. An item that is added in between stays. With --level
 quorum or all, the read asks a majority at least. --strict is for the read, too.
+
+A word such as 8 removes both the number and the text. With --json-value or --text-value, it removes only one of them.
 
 Examples:
   ${program} remove baskets alice eggs

@@ -1,6 +1,6 @@
-import type { Command } from "@commander-js/extra-typings";
+import { type Command, Option } from "@commander-js/extra-typings";
 import { type DataType, map, type TypedBucket } from "@coterie/client";
-import { whyRounded } from "@coterie/core";
+import { encodeUtf8, isJsonScalar, whyRounded } from "@coterie/core";
 import { CliError } from "../cli-error.ts";
 import { bookmarkOption } from "../shared/connection/bookmark-file.ts";
 import { addClusterOptions } from "../shared/connection/cluster-options.ts";
@@ -24,17 +24,23 @@ export const addTypedOptions = sharedOptions((command: Command, kind: "set" | "c
 
 export const addSetOptions = sharedOptions((command: Command) =>
   addTypedOptions(command, "set")
-    .argument("<item...>", "texts, or JSON values with --json-value")
-    .option("--json-value", "each item is a JSON value, such as 7 or '{\"id\":7}'"),
+    .argument("<item...>", "texts, numbers, true or false")
+    .option("--json-value", "each item is a JSON value, such as 7 or '{\"id\":7}'")
+    .addOption(
+      new Option(
+        "--text-value",
+        "each item is text, although it is a number, true or false",
+      ).conflicts("jsonValue"),
+    ),
 );
 
-/** The items that a command names. */
+/** The items that a command names. Without a flag, a word is a number if it is one for `put`. */
 export function itemsOf(
   texts: readonly string[],
-  { jsonValue }: OptionsOf<typeof addSetOptions>,
+  { jsonValue, textValue }: OptionsOf<typeof addSetOptions>,
 ): unknown[] {
-  if (jsonValue !== true) return [...texts];
   return texts.map((text): unknown => {
+    if (!jsonValue && (textValue || !isJsonScalar(encodeUtf8(text)))) return text;
     let item: unknown;
     try {
       item = JSON.parse(text);

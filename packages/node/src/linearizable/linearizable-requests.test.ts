@@ -45,7 +45,7 @@ test("an answer without a version is of an ordinary bucket: the node is told of 
     },
     // n4 is no primary, so it coordinates nothing.
     linearizableCoordinator: {} as LinearizableCoordinator,
-    clockCheck: { clusterMs: 0, mayHaveExpired: () => false },
+    clockCheck: { clusterMs: 0, latestMs: 0, mayHaveExpired: () => false, unsureUntilMs: () => 0 },
     intents: {} as never,
     ranges: {} as never,
     leaseAges: { ageMsOf: () => undefined },

@@ -36,6 +36,7 @@ import { type Failure, failure } from "../local/wire/failure.ts";
 import { receiptToWire } from "../local/wire/write-response.ts";
 import { coordinatorsOf, primariesOf } from "./key-coordinators.ts";
 import type { LinearizableBuckets } from "./linearizable-buckets.ts";
+import { isCounter } from "./linearizable-messages.ts";
 
 export interface ClusterRegistersParts extends CoreWith<"cluster" | "peers" | "ringGossip"> {
   readonly linearizableBuckets: Pick<LinearizableBuckets, "get">;
@@ -127,6 +128,9 @@ export class ClusterRegisters implements Registers {
     const { rowKey, type, intent, timeoutMs } = call;
     if (!QUESTIONS.includes(type))
       return failure(Error_Code.INVALID, `this node does not know the step "${type}"`);
+    const versions = [call.version, call.knownVersion, call.voidBelow, call.refusal?.version];
+    if (!versions.every((each) => isCounter(each)))
+      return failure(Error_Code.INVALID, "a version of the step is wrong");
     const key = { rowKey, n: bucketOfRow(linearizableBuckets, rowKey)?.n ?? 0 };
     if (key.n === 0 || !primariesOf(this.#parts, key).includes(self))
       return failure(Error_Code.NOT_PRIMARY, `${self} keeps no copy of the key under its ring`);
@@ -200,8 +204,8 @@ export class ClusterRegisters implements Registers {
     const asking = askPeer(peers, node, "transactionStep", call, patienceMs, { isDeadline: true });
     // As in `askCoordinators`, a large value stays for longer.
     const leastMs = transferMs(fields.intent.length);
-    const asked =
-      (await peers.lateness.unless(() => peers.canPass(node, nodes), asking, leastMs)) ?? LATE;
+    const heard = await peers.lateness.unless(() => peers.canPass(node, nodes), asking, leastMs);
+    const asked = heard?.type === "answer" && !isSound(heard.value) ? UNSOUND : (heard ?? LATE);
     if (asked.type === "answer") return resultFromWire(asked.value, question);
     const { code, required = 0, received = 0 } = asked.type === "error" ? asked.value : {};
     if (code === Error_Code.NOT_PRIMARY) await ringGossip.agreeWith(node);
@@ -217,6 +221,12 @@ export class ClusterRegisters implements Registers {
 
 const NOTHING = new Uint8Array(0);
 const LATE = { type: "lost", reason: "it is late" } as const;
+const UNSOUND = { type: "lost", reason: "a number of its answer is wrong" } as const;
+
+/** These numbers of an answer go into the next step, and so into the state of a key. */
+function isSound({ version, voidBelow, atUs }: TransactionStepResult): boolean {
+  return isCounter(version) && isCounter(voidBelow) && isCounter(atUs);
+}
 
 function resultToWire(outcome: Exclude<Outcome, Failed>): TransactionStepResult {
   const isDone = outcome.type === "intended" || outcome.type === "committed";

@@ -22,7 +22,7 @@ import type { NodeStore } from "../local/storage/node-store.ts";
 import { refusalToWire } from "../local/wire/refusal.ts";
 import type { LeaseAges } from "./lease-ages.ts";
 import type { LinearizableBuckets } from "./linearizable-buckets.ts";
-import { ballotFromWire, ballotToWire, resultToWire } from "./linearizable-messages.ts";
+import { ballotFromWire, ballotToWire, isCounter, resultToWire } from "./linearizable-messages.ts";
 import { BALLOTS_AT_ONCE, digestOf, scanWholePartition } from "./partition-keys.ts";
 
 /** Linearizable keys in one page of a scan. All writes of the shard wait meanwhile. */
@@ -116,7 +116,7 @@ export class LinearizableKeyService {
   answer(call: LinearizableCall, answer: (result: LinearizableResult) => void): void {
     const { epoch, rowKey, step, state } = call;
     const key = this.#keyOf(rowKey);
-    const ballot = call.ballot && ballotFromWire(call.ballot);
+    const ballot = call.ballot && isCounter(call.ballot.counter) && ballotFromWire(call.ballot);
     if ("reason" in key) answer(refused(key));
     else if (step === LinearizableStep.READ || step === LinearizableStep.READ_BALLOT) {
       const want = step === LinearizableStep.READ ? "state" : "ballot";
@@ -139,7 +139,7 @@ export class LinearizableKeyService {
         else answer(refused({ type: "refused", reason: "storage", epoch, detail: vote.reason }));
       });
     } else {
-      const detail = `this node does not know step ${step} of a round`;
+      const detail = `this node does not know step ${step} of a round, or its ballot is wrong`;
       answer(refused({ type: "refused", reason: "invalid", epoch, detail }));
     }
   }

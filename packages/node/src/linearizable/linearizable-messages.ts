@@ -1,3 +1,4 @@
+import { COUNTERS, NO_BALLOT } from "@coterie/caspaxos";
 // Translates between the messages of linearizable keys and the types of `@coterie/quorum` and `@coterie/shard-engine`.
 import type { RowKey } from "@coterie/core";
 import type { Failed, LinearizableState } from "@coterie/quorum";
@@ -23,8 +24,14 @@ export function ballotToWire({ counter, proposer }: Ballot): KeyBallot {
   return { $typeName: "coterie.v1.KeyBallot", counter, proposer };
 }
 
+/** Whether a number of a peer can be a ballot or a version. Each needs room for the next one. */
+export function isCounter(value = 0): boolean {
+  return Number.isInteger(value) && value >= 0 && value < Number.MAX_SAFE_INTEGER - COUNTERS;
+}
+
+/** A ballot that no node can have made counts as the lowest one. */
 export function ballotFromWire({ counter, proposer }: KeyBallot): Ballot {
-  return { counter, proposer };
+  return isCounter(counter) ? { counter, proposer } : NO_BALLOT;
 }
 
 export function callToWire(

@@ -12,6 +12,7 @@ import type { Receipt } from "../receipt.ts";
 import { type Listener, listenTo, replyOf } from "../replica-calls.ts";
 import type { Ports } from "../replicas.ts";
 import { applyStep, type StepEffect } from "../transactions/steps.ts";
+import { assertFollows } from "./assert-follows.ts";
 import type { ChosenStates } from "./chosen-states.ts";
 import type { Counters } from "./counters.ts";
 import { gather, hindered, type NoMajority, unasked } from "./gather.ts";
@@ -456,7 +457,10 @@ export class LinearizableRounds {
         const widened = histories.widen(this.#name, epoch, state);
         effect = toldByHistory(effect, applyTo(widened), state);
       }
-      if ("state" in effect) state = effect.state;
+      if ("state" in effect && effect.state !== undefined) {
+        if (state !== undefined) assertFollows(state, effect.state);
+        state = effect.state;
+      }
       // Before the drop, an earlier attempt may have reached a minority. Only a chosen state makes that one void.
       if (effect.type === "versionMismatch" && droppedBefore > 0 && !isFirstAttempt(request))
         state ??= emptyState(counter, droppedBefore);

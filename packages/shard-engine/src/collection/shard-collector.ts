@@ -1,4 +1,4 @@
-import { bytesEqual, type Clock, type RowKey } from "@coterie/core";
+import { assert, bytesEqual, type Clock, type RowKey } from "@coterie/core";
 import { type ActorId, IntervalClock } from "@coterie/vector-clock";
 import {
   causalityOf,
@@ -219,6 +219,8 @@ export class ShardCollector {
 
   /** The delete: removes the rows of deleted keys, and shortens the clocks of the others. */
   #delete(transaction: OrderedTransaction, { partition, rows }: DeleteCommand): Collected {
+    const { swept, lastClosed } = this.#parts.eraStore.current(partition);
+    assert(lastClosed === swept, "a tombstone goes only when older versions are refused");
     const counts = { deleted: 0, folded: 0, kept: 0 };
     for (const collectable of rows) {
       const isInPartition =

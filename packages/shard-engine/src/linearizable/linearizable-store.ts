@@ -31,6 +31,7 @@ import { decodeLinearizableRow, linearizableRowOf, storedRowOf } from "./lineari
 import {
   type Abstention,
   EMPTY_LINEARIZABLE_ROW,
+  following,
   isDroppable,
   isForgotten,
   type LinearizableRow,
@@ -87,7 +88,7 @@ export class LinearizableStore {
     if (step === "copy") {
       const taken = takeCopy(held, { ballot, state }, epoch, standing);
       if (taken !== undefined && "type" in taken) return this.#abstained(taken);
-      if (taken !== undefined) change("merge", taken);
+      if (taken !== undefined) change("merge", following(held, taken));
       return { type: "accepted" };
     }
     if (step === "drop") {
@@ -112,7 +113,8 @@ export class LinearizableStore {
     if (decided.type === "abstains") return this.#abstained(decided);
     // The feed has named this state when it came, and passes that entry only after the state is decided.
     const cause = held.accepted && bytesEqual(held.accepted.state, state) ? "confirmed" : "write";
-    if (decided.row !== undefined) change(step === "prepare" ? "bookkeeping" : cause, decided.row);
+    if (decided.row !== undefined)
+      change(step === "prepare" ? "bookkeeping" : cause, following(held, decided.row));
     const { reply } = decided;
     if (reply.type !== "promise" || reply.accepted !== undefined) return { type: "voted", reply };
     const dropped = this.#meta.droppedBefore(transaction, partition);

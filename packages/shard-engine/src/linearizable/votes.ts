@@ -7,6 +7,7 @@ import {
   NO_BALLOT,
   type ReplicaStanding,
 } from "@coterie/caspaxos";
+import { assert } from "@coterie/core";
 import type {
   LinearizableProposal,
   PaxosReply,
@@ -90,6 +91,15 @@ export function takeCopy(
     promised: compareBallots(promised, implied) > 0 ? promised : implied,
     accepted: copy,
   };
+}
+
+/** Returns the row that is to replace `held`, after it has asserted that the replica takes nothing back. */
+export function following(held: LinearizableRow, row: LinearizableRow): LinearizableRow {
+  const [before, after] = [held.accepted?.ballot ?? NO_BALLOT, row.accepted?.ballot ?? NO_BALLOT];
+  assert(compareBallots(row.promised, held.promised) >= 0, "a replica keeps its promise");
+  assert(compareBallots(after, before) >= 0, "a replica never goes back to an older proposal");
+  assert(compareBallots(row.promised, after) >= 0, "a replica has promised what it has accepted");
+  return row;
 }
 
 /** What a replica tells a reader or another replica of a linearizable key. */

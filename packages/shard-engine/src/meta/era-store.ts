@@ -1,4 +1,4 @@
-import { ByteReader, ByteWriter, fromHex, toHex } from "@coterie/core";
+import { assert, ByteReader, ByteWriter, fromHex, toHex } from "@coterie/core";
 import { type Era, FIRST_ERA } from "@coterie/versions";
 import type { RoundId } from "../commands/collection-commands.ts";
 import type { OrderedTransaction } from "../store/ordered-store.ts";
@@ -67,6 +67,9 @@ export class EraStore {
 
   stage(transaction: OrderedTransaction, partition: number, era: Era, roundId = NO_ROUND): void {
     const { swept, lastClosed } = era;
+    const before = this.current(partition);
+    assert(swept >= before.swept && lastClosed >= before.lastClosed, "an era never goes back");
+    assert(lastClosed <= swept, "a round is swept before it is closed");
     const value = new ByteWriter(24).varint(swept).varint(lastClosed).raw(fromHex(roundId)!);
     putMeta(transaction, ERA + partition, value.finish());
     this.#staged.set(partition, { era: { swept, lastClosed }, roundId });

@@ -1,3 +1,4 @@
+import { assert } from "@coterie/core";
 import type Database from "better-sqlite3";
 import { damageOf, pathOf } from "../sqlite-error.ts";
 import { BLOCK_BYTES, LogBlocks } from "./log-blocks.ts";
@@ -92,6 +93,7 @@ export class CommitLog {
 
   /** Deletes this record and all before it. An empty log is written anew, so it keeps no old values and no damage. */
   trim(id: number): void {
+    assert(id <= this.#committedEnd, "only records that are durable are deleted");
     const isEmpty = id === this.#currentEnd;
     this.#setStart.run(id, id);
     this.#trimmedTo = id;

@@ -1,3 +1,4 @@
+import { assert } from "@coterie/core";
 import { type CommitLog, RECORD_BYTES_MAX } from "./commit-log.ts";
 import { KeyIndex } from "./key-index.ts";
 import {
@@ -116,7 +117,8 @@ export class Overlay {
 
   /** Call this when the tree has got the live entry of the key. */
   release(space: number, key: Uint8Array): void {
-    const entry = this.#point(space, key, undefined)!;
+    const entry = this.#point(space, key, undefined);
+    assert(entry !== undefined, "only a live entry is moved");
     this.#undo.push({ entry, before: entry });
   }
 
@@ -151,10 +153,14 @@ export class Overlay {
 
   #keepChanges(): void {
     for (const segment of this.#written) {
+      assert(segment.currentRecord > segment.committedRecord, "a commit has logged its writes");
       segment.committedEnd = segment.currentEnd;
       segment.committedRecord = segment.currentRecord;
     }
-    for (const { bytes } of this.#segments.splice(0, this.#trimmed)) this.#spare.push(bytes);
+    for (const { bytes, liveBytes } of this.#segments.splice(0, this.#trimmed)) {
+      assert(liveBytes === 0, "a record leaves the log when the trees have all its live entries");
+      this.#spare.push(bytes);
+    }
     this.#droppedSegments += this.#trimmed;
     if (this.#segments.length === 0) this.#spare = this.#spare.slice(0, 1);
   }

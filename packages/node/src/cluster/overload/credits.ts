@@ -1,4 +1,4 @@
-import { TRAFFIC } from "@coterie/core";
+import { assert, TRAFFIC } from "@coterie/core";
 
 /** So many credits limit nothing, because no session carries more calls. */
 export const UNLIMITED = TRAFFIC.session.inFlightMax;
@@ -42,6 +42,7 @@ export class BucketCredits {
   }
 
   tick({ isBusy, share, connections, tookMs }: LoadSample, monotonicMs: number): void {
+    assert(this.running >= 0 && this.waiting >= 0, "each request leaves its bucket once");
     if (isBusy) this.#waitingSum += this.waiting;
     this.#ticks++;
     if (monotonicMs < this.#stepAtMs) return;
@@ -59,6 +60,7 @@ export class BucketCredits {
       this.#credits *= Math.max(1 / STEP_MAX.usual, factor);
     }
     this.#credits = Math.min(UNLIMITED, Math.max(TRAFFIC.gate.creditsMin, this.#credits));
+    assert(this.#credits > 0, "a client can always send a call");
     this.#waitingBefore = queued;
     this.#waitingSum = 0;
     this.#ticks = 0;

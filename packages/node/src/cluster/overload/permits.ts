@@ -1,4 +1,4 @@
-import { TRAFFIC } from "@coterie/core";
+import { assert, TRAFFIC } from "@coterie/core";
 import { LOOP_TARGET_MS } from "./load-meter.ts";
 
 const { permitsMin, tickMs } = TRAFFIC.gate;
@@ -69,6 +69,7 @@ export class Permits {
 
   giveBack(held: number): void {
     this.#taken -= held;
+    assert(this.#taken >= 0, "only permits that were taken are given back");
   }
 
   /**

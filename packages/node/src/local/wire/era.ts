@@ -28,8 +28,10 @@ export function eraField(era: Era | undefined): { readonly era?: WireEra } {
   return wire === undefined ? {} : { era: wire };
 }
 
+/** Numbers that no round can have count as the first era, which is too old wherever that matters. */
 export function eraFromWire(era: EraFields | undefined): Era {
   if (era === undefined) return FIRST_ERA;
   const { swept, lastClosed, sweptHigh = 0, lastClosedHigh = 0 } = era;
+  if (Math.max(sweptHigh, lastClosedHigh) > Number.MAX_SAFE_INTEGER / HIGH) return FIRST_ERA;
   return { swept: sweptHigh * HIGH + swept, lastClosed: lastClosedHigh * HIGH + lastClosed };
 }

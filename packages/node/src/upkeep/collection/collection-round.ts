@@ -223,6 +223,8 @@ export class CollectionRound<Row> {
     nodes: readonly NodeId[],
     messageFor: (to: NodeId) => RoundMessage<Row>,
   ): RoundMessage<Row>[] {
+    const isConfirmed = this.#waiting.size + this.#blockers.length === 0;
+    assert(isConfirmed, "a step begins when all nodes have confirmed the one before");
     for (const node of nodes) this.#waiting.add(node);
     return nodes.map(messageFor);
   }

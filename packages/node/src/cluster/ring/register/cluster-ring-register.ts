@@ -1,5 +1,5 @@
 import type { NodeId } from "@coterie/core";
-import { epochWarning, LAST_EPOCH, nodesInWords } from "@coterie/core";
+import { assert, epochWarning, LAST_EPOCH, nodesInWords } from "@coterie/core";
 import type { RingRecord } from "@coterie/hash-ring";
 import { oldAndNewOwners } from "@coterie/hash-ring/internal";
 import {
@@ -12,6 +12,7 @@ import {
   givenUpOwners,
   type RingRegisterValue,
 } from "../../../local/storage/ring-register-state.ts";
+import { featureLevelOf } from "../../peers/feature-levels.ts";
 import type { Membership } from "../../peers/membership.ts";
 import type { Peers } from "../../peers/peers.ts";
 import { type ForceRingRegisterParts, forceRingRegister } from "./force-ring-register.ts";
@@ -75,6 +76,7 @@ export class ClusterRingRegister implements RingRegister {
         return verdict;
       }
       const record = atRunningLevel(verdict.record);
+      assertStep(current.value.record, record);
       if (record.epoch > LAST_EPOCH) return { type: "failed", reason: epochWarning(record.epoch)! };
       const acceptors = this.#acceptorsOf(record, current.value);
       // A joiner that was given up has no acceptor either, and must not keep its change from ending.
@@ -182,6 +184,19 @@ export class ClusterRingRegister implements RingRegister {
     }
     return acceptors;
   }
+}
+
+/** What holds for each step of the ring, whoever has decided on it. */
+function assertStep(before: RingRecord, after: RingRecord): void {
+  assert(after.epoch > before.epoch, "one epoch has one record");
+  assert(after.partitions === before.partitions, "the number of partitions stays");
+  assert(featureLevelOf(after) >= featureLevelOf(before), "the feature level never falls");
+  assert((after.phase === "stable") === (after.change === undefined), "a change has a phase");
+  assert(before.phase !== "stable" || after.phase !== "switched", "new owners join first");
+  const keepsOwners =
+    after.owners.length === before.owners.length &&
+    after.owners.every(({ id }, at) => id === before.owners[at]!.id);
+  assert(keepsOwners || before.phase === "switched", "owners change only after the switch");
 }
 
 /**

@@ -1,4 +1,14 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { countTests, timesOfFiles } from "./count.mjs";
 import { failuresOf } from "./failures.mjs";
@@ -29,7 +39,11 @@ const lastOf = { quick: [realClusters], full: [realClusters, "@coterie/simulator
  * @param {"quick" | "full"} tier
  */
 export async function runTests(toolchain, tier) {
-  const env = { ...toolchain, COTERIE_TIER: tier };
+  // Tools and killed processes leave files behind. Some tests run commands as another user, who needs this folder too.
+  const temporary = mkdtempSync(join(tmpdir(), "coterie-"));
+  chmodSync(temporary, 0o1777);
+  process.once("exit", () => rmSync(temporary, { recursive: true, force: true }));
+  const env = { ...toolchain, COTERIE_TIER: tier, TMPDIR: temporary };
   try {
     await build(env);
   } catch (error) {

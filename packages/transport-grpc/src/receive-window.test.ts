@@ -111,7 +111,7 @@ test.skipIf(!canIsolate)(
   "they also pass if TCP's buffers are small and fixed (needs Linux)",
   async () => {
     const limit = "for f in /proc/sys/net/ipv4/tcp_[rw]mem; do echo 4096 65536 65536 > $f; done";
-    expect(await runIsolated(limit, "two-way-flood.mjs")).toBe("70 replies");
+    expect(await runIsolated(limit, "two-way-flood.ts")).toBe("35 MiB of calls, 70 MiB of replies");
   },
 );
 

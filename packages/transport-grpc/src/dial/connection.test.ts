@@ -150,7 +150,7 @@ describe("without", () => {
     async () => {
       // Packets to this address vanish inside the test's own network.
       const setup = "ip addr add 10.9.9.1/32 dev lo; ip route add 10.9.9.9 dev lo";
-      expect(await runIsolated(setup, "close-while-connecting.mjs", "10.9.9.9:7400")).toBe(
+      expect(await runIsolated(setup, "close-while-connecting.ts", "10.9.9.9:7400")).toBe(
         "2 sockets, then 0",
       );
     },

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { KvService } from "@coterie/wire";
 import { GrpcDialer, kvClient } from "../../dist/client.js";
 
-const address = process.argv[2];
+const address = process.argv[2]!;
 const sockets = () =>
   process.getActiveResourcesInfo().filter((kind) => kind === "ConnectWrap").length;
 const channel = new GrpcDialer(KvService.method.connect).dial(address, { frame() {}, closed() {} });

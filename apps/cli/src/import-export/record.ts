@@ -10,6 +10,7 @@ import {
 import { bytesIn } from "@coterie/gateway/entries";
 import { jsonLine } from "../shared/output/json-line.ts";
 import { contextBytesToText, keyToJson } from "../shared/output/key-value-text.ts";
+import { printable } from "../shared/output/visible.ts";
 import {
   type BucketKind,
   type ImportRecord,
@@ -49,7 +50,8 @@ interface Base64 {
 
 /**
  * A key with all its values as one line. `encodings` says how each value was stored, because a string may be text or
- * JSON. `expiresAtMs` is present only if a value expires. `onlyGroup` is set in the export of one group.
+ * JSON. `expiresAtMs` is present only if a value expires. `onlyGroup` is set in the export of one group. Characters
+ * that would control a terminal are JSON escapes.
  */
 export function exportLine(
   { name, mode = "siblings", ttlMs, indexes }: Partial<BucketKind> & { readonly name: string },
@@ -72,7 +74,7 @@ export function exportLine(
       definition: { mode, ttlMs, ...(indexes && { indexes }) },
     }),
   };
-  return jsonLine(line);
+  return printable(jsonLine(line));
 }
 
 /**

@@ -2,7 +2,7 @@ import type { RawBucket, WatchOptions } from "@coterie/client";
 import type { ClusterOptions } from "../shared/connection/cluster-options.ts";
 import { withStore } from "../shared/connection/with-store.ts";
 import { note, type Terminal } from "../shared/output/terminal.ts";
-import { visible } from "../shared/output/visible.ts";
+import { printable, visible } from "../shared/output/visible.ts";
 
 /** How often to say that the cluster still fails. */
 const REMINDER_MS = 30_000;
@@ -32,7 +32,7 @@ export function follow<State>(
       for await (const state of watch(store.rawBucket(name), { onRetry })) {
         states++;
         const error = await new Promise((written) =>
-          terminal.stdout.write(`${textOf(state)}\n`, written),
+          terminal.stdout.write(`${printable(textOf(state))}\n`, written),
         );
         if (error || states === options.count) return;
       }

@@ -9,14 +9,15 @@ import {
 } from "../shared/connection/consistency-options.ts";
 import { flagWords } from "../shared/input/flag-words.ts";
 import { note, print, type Terminal } from "../shared/output/terminal.ts";
-import { visible } from "../shared/output/visible.ts";
+import { printable, visible } from "../shared/output/visible.ts";
 
 const LINE_END = Buffer.from("\n");
 const TAB = Buffer.from("\t");
 
-/** Waits while the reader of stdout is behind. */
+/** Escapes a text as `print` does, and waits while the reader of stdout is behind. Bytes stay as they are. */
 export async function write({ stdout }: Terminal, output: string | Uint8Array): Promise<void> {
-  if (!stdout.write(output)) await once(stdout, "drain");
+  if (!stdout.write(typeof output === "string" ? printable(output) : output))
+    await once(stdout, "drain");
 }
 
 /** Programs get the bytes of the names. People get text without characters that control the terminal. */

@@ -6,6 +6,7 @@ import type { ClusterOptions } from "../../shared/connection/cluster-options.ts"
 import { commandToPaste } from "../../shared/connection/command-to-paste.ts";
 import { note, print, printJson, type Terminal } from "../../shared/output/terminal.ts";
 import { terminalBar } from "../../shared/output/terminal-bar.ts";
+import { printable } from "../../shared/output/visible.ts";
 import { askPatiently } from "../ask-patiently.ts";
 import { adviceInWords, askCheckedAdvice } from "./advice.ts";
 import { type AskedChange, shortfall } from "./asked-change.ts";
@@ -142,7 +143,7 @@ function progressBar(terminal: Terminal): ChangeBar {
       bar.update(state.id === "" ? bar.getTotal() : state.copied, { doing });
     },
     say: (text) => {
-      terminal.stderr.write(`\r\u001b[K${text}\n`);
+      terminal.stderr.write(`\r\u001b[K${printable(text)}\n`);
     },
     stop: () => bar.stop(),
   };

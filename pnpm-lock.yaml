@@ -57,9 +57,6 @@ catalogs:
     '@seriousme/openapi-schema-validator':
       specifier: 2.12.0
       version: 2.12.0
-    '@streamparser/json':
-      specifier: 0.0.26
-      version: 0.0.26
     '@tanstack/preact-query':
       specifier: 5.108.9
       version: 5.108.9
@@ -272,9 +269,6 @@ importers:
       '@preact/signals':
         specifier: 2.12.0
         version: 2.12.0(preact@11.3.1)
-      '@streamparser/json':
-        specifier: 0.0.26
-        version: 0.0.26
       '@tanstack/preact-query':
         specifier: 5.108.9
         version: 5.108.9(preact@11.3.1)
@@ -553,9 +547,6 @@ importers:
       '@peculiar/x509':
         specifier: 'catalog:'
         version: 3.2.0(@peculiar/asn1-schema@3.1.1(asn1js@4.1.0))(asn1js@4.1.0)
-      '@streamparser/json':
-        specifier: 'catalog:'
-        version: 0.0.26
       cli-progress:
         specifier: 'catalog:'
         version: 3.12.0
@@ -3318,9 +3309,6 @@ packages:
 
   '@standard-schema/spec@1.1.0':
     resolution: {integrity: sha512-l2aFy5jALhniG5HgqrD6jXLi/rUWrKvqN/qJx6yoJsgKhblVd+iqqU4RCXavm/jPityDo5TCvKMnpjKnOriy0w==}
-
-  '@streamparser/json@0.0.26':
-    resolution: {integrity: sha512-46597LNFI+MFdUnzX2QJWwmdTRdq0XVD+vVNJTtGVzIrnCuhG9pFo1OAzbNBqci8UJgk/X5KJZ6LcV+y7PTuDQ==}
 
   '@tanstack/preact-query@5.108.9':
     resolution: {integrity: sha512-+srrLZeGETgmfIHRfRlqto76MUfMGRkwQpanKIkhBLGn/JFht3kcB34V64N1vx5STFwy1AkF6lb685NdoUNRHA==}
@@ -6732,8 +6720,6 @@ snapshots:
   '@shikijs/vscode-textmate@10.1.0': {}
 
   '@standard-schema/spec@1.1.0': {}
-
-  '@streamparser/json@0.0.26': {}
 
   '@tanstack/preact-query@5.108.9(preact@11.3.1)':
     dependencies:

@@ -50,7 +50,6 @@ catalog:
   csv-parse: 7.0.3
   luxon: 3.7.2
   "@types/luxon": ^3.7.7
-  "@streamparser/json": 0.0.26
   express: 5.3.0
   express-session: 1.19.0
   "@types/express": ^5.0.6

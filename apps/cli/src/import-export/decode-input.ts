@@ -7,11 +7,11 @@ const GZIP = Buffer.of(0x1f, 0x8b);
 const MARK_BYTES = 3;
 
 export const NOT_TEXT =
-  "bytes of the file are not UTF-8 text, or not in the encoding that --encoding names. Name its encoding, as in --encoding windows-1252 or --encoding utf-16le, or convert it with iconv. Save a spreadsheet as CSV first";
+  "its bytes are not UTF-8 text, or not in the encoding that --encoding names. If the other lines are right, correct this one. If the whole file has another encoding, name it, as in --encoding windows-1252 or --encoding utf-16le, or convert it with iconv. Save a spreadsheet as CSV first";
 
 /**
  * Yields a text as UTF-8, also if it is gzipped. Its encoding is that of its byte-order mark, or else `encoding`, or
- * else UTF-8. Throws `CliError`.
+ * else UTF-8. Throws `CliError`. All text before a wrong byte comes first, so that the reader can name its line.
  */
 export async function* decodeInput(
   input: AsyncIterable<Uint8Array>,
@@ -21,16 +21,38 @@ export async function* decodeInput(
   let { sample, bytes } = await peek(input, hasBegun);
   // A pipe has no name that would tell.
   if (GZIP.equals(sample.subarray(0, 2))) ({ sample, bytes } = await peek(gunzip(bytes), hasBegun));
-  const decoder = decoderFor(sample, encoding);
-  const decode = (chunk?: Uint8Array): Uint8Array => {
-    try {
-      return Buffer.from(decoder.decode(chunk, { stream: chunk !== undefined }));
-    } catch {
-      throw new CliError("invalid", NOT_TEXT);
-    }
-  };
-  for await (const chunk of bytes) yield decode(chunk);
-  yield decode();
+  // A decoder that throws loses the piece and its own state. So `behind` gets only what `decoder` has accepted.
+  const [decoder, behind] = [decoderFor(sample, encoding), decoderFor(sample, encoding)];
+  for await (const piece of bytes) {
+    const text = decode(decoder, piece);
+    yield Buffer.from(text ?? textBeforeFault(behind, piece));
+    if (text === undefined) throw new CliError("invalid", NOT_TEXT);
+    decode(behind, piece);
+  }
+  const rest = decode(decoder, undefined);
+  if (rest === undefined) throw new CliError("invalid", NOT_TEXT);
+  yield Buffer.from(rest);
+}
+
+type Decoder = ReturnType<typeof decoderFor>;
+
+/** Undefined if the bytes are no text. Without a piece, the text ends. */
+function decode(decoder: Decoder, piece: Uint8Array | undefined): string | undefined {
+  try {
+    return decoder.decode(piece, { stream: piece !== undefined });
+  } catch {
+    return undefined;
+  }
+}
+
+function textBeforeFault(decoder: Decoder, piece: Uint8Array): string {
+  let text = "";
+  for (const byte of piece) {
+    const next = decode(decoder, Uint8Array.of(byte));
+    if (next === undefined) break;
+    text += next;
+  }
+  return text;
 }
 
 /** Reads until `isEnough` or the end. `bytes` yields everything, with the sample first. */

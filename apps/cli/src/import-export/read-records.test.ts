@@ -99,10 +99,37 @@ test("windows-1252 has its own characters, and a byte-order mark has priority ov
   expect((await read(`\uFEFF${CSV}`, options, 1)).texts).toEqual(PEOPLE);
 });
 
-test("a byte that is no text ends the reading, also far behind the first rows", async () => {
-  const { texts } = await read(Buffer.from(`id\n${"1\n".repeat(200)}\xeb\n2\n`, "latin1"));
-  expect(texts.at(-1)).toMatch(/not UTF-8 text/);
-  expect(new Set(texts.slice(0, -1))).toEqual(new Set(['{"id":"1"}']));
+test.each([
+  ["windows-949", "8c63bee7b2e1", "똠양꿍"],
+  ["big5", "9def8862", "嘅Ê\u0304"],
+])("%s has all characters of the Encoding Standard", async (encoding, hex, name) => {
+  const file = Buffer.concat([Buffer.from("id,name\n1,"), Buffer.from(hex, "hex")]);
+  expect((await read(file, { encoding }, 1)).texts).toEqual([JSON.stringify({ id: "1", name })]);
+});
+
+describe("a byte that is no text", () => {
+  const withByte = (before: string, after: string): Buffer =>
+    Buffer.concat([Buffer.from(before), Buffer.of(0xeb), Buffer.from(after)]);
+  const RECORD = '{"id":"ü"}';
+
+  test.each([
+    ["a table", `id\n${"ü\n".repeat(199)}`, "\n2\n", 199],
+    ["a quoted table", `id\r\n${'"ü"\r\n'.repeat(199)}`, "\r\n2\r\n", 199],
+    ["JSON lines", `${`${RECORD}\n`.repeat(200)}{"id":"`, '"}\n', 200],
+    ["a JSON array", `[\n${`${RECORD},\n`.repeat(199)}{"id":"`, '"}]', 199],
+    ["the space of a JSON array", `[\n${`${RECORD},\n`.repeat(199)}`, "  ]", 199],
+  ])("ends the reading of %s at its own line", async (_, before, after, records) => {
+    for (const pieces of [1, 7, 1 << 16]) {
+      expect((await read(withByte(before, after), {}, pieces)).texts).toEqual([
+        ...Array(records).fill(RECORD),
+        expect.stringMatching(/^201: .*not UTF-8 text/),
+      ]);
+    }
+  });
+
+  test("in the first rows refuses the file, and its line is named", async () => {
+    await expect(read(withByte("id\r\nü\r\nZo", "\r\n"))).rejects.toThrow(/^line 3: .*not UTF-8/);
+  });
 });
 
 test("the character that stands for unknown ones is text like any other, if the file has it", async () => {
@@ -176,14 +203,14 @@ test("a row that looks like a sum is a record, and the user hears of it", async 
 
 describe("a first column without a name", () => {
   test.each([
-    ["pandas", ",id,name\n0,a,Ada\n1,b,Ben\n"],
-    ["pandas after a filter, with tabs", "\tid\tname\n7\ta\tAda\n3\tb\tBen\n"],
+    ["pandas", ",id,name\n1,a,Ada\n2,b,Ben\n"],
+    ["pandas, with tabs", "\tid\tname\n1\ta\tAda\n2\tb\tBen\n"],
     ["R", '"","id","name"\r\n"1","a","Ada"\r\n"2","b","Ben"\r\n'],
     ["R with semicolons", '"";"id";"name"\n"1";"a";"Ada"\n"2";"b";"Ben"\n'],
-  ])("is left out if it has row numbers, as from %s", async (_, file) => {
+  ])("is kept if it has numbers, which may be ids, as from %s", async (_, file) => {
     expect(await read(file)).toMatchObject({
-      remark: expect.stringContaining("has row numbers and no name, so it is left out"),
-      texts: ['{"id":"a","name":"Ada"}', '{"id":"b","name":"Ben"}'],
+      remark: 'the first column has no name, so it is stored as "row"',
+      texts: ['{"row":"1","id":"a","name":"Ada"}', '{"row":"2","id":"b","name":"Ben"}'],
     });
   });
 
@@ -192,11 +219,6 @@ describe("a first column without a name", () => {
       remark: 'the first column has no name, so it is stored as "row_"',
       texts: ['{"row_":"first","id":"a","row":"x"}', '{"row_":"2","id":"b","row":"y"}'],
     });
-  });
-
-  test("keeps a name that comes after many row numbers", async () => {
-    const { texts } = await read(`,id\n${"1,a\n".repeat(20_000)}total,b\n`, {}, 4_096);
-    expect(texts.slice(-2)).toEqual(['{"id":"a"}', '{"row":"total","id":"b"}']);
   });
 
   test("can be the key, also below a title, and the advice names it", async () => {
@@ -218,7 +240,9 @@ test.each([
   '1,"Ada\n2,"Ben"\n3,"Cy"',
   '1,"Ada',
   '1,"Ada" L\n2,Ben\n',
-  '1,5" disk\n2,Ben\n',
+  '1, "Ada"\n2,Ben\n',
+  '1,a 27\\" screen\n',
+  '1,"the 27" screen, used"\n',
   '1,"Ada\n2,Ben\n3,disk 5"\n',
   '1,"a 27\\" screen"\n',
 ])("a stray quotation mark ends the reading at its line, and swallows no row: %j", async (rows) => {
@@ -279,6 +303,22 @@ test("cells of any text come back from a table that quotes them", async () => {
     }),
     { numRuns: 100 },
   );
+});
+
+test("a wrong word in an array costs only its record", async () => {
+  const records = ['{"id":1,"n":NaN}', '{"id":2}', "-Infinity", "{'id': 3}", '{"id":4}'];
+  expect((await read(`[${records.join(", ")}]`)).texts).toEqual(records);
+  const page = `{"best":NaN,"d\\u00e4ta":[${records.join(", ")}]}`;
+  expect((await read(page, { records: "däta" })).texts).toEqual(records);
+});
+
+test.each([
+  ['{"id":"27" wide"},{"id":3},{"id":"5" disk"}]', "quotation mark"],
+  ['{"id":2,\n{"id":3}]', '"}" is missing'],
+  ['// {"id":2},\n{"id":3}]', 'Unexpected "//"'],
+])("an array is not read beyond %j, where the ends of records are unclear", async (rest, why) => {
+  const { texts } = await read(`[{"id":1},\n${rest}`);
+  expect(texts).toEqual(['{"id":1}', expect.stringMatching(new RegExp(`^2: .*${why}`))]);
 });
 
 test("a row longer than any value ends the reading", async () => {

@@ -43,12 +43,12 @@ export async function readRecords(
   start: LineStart,
   options: RecordOptions,
 ): Promise<Records> {
-  const { sample, bytes } = await peek(decodeInput(input, options.encoding), showsFormat);
+  const { sample, bytes } = await withSample(decodeInput(input, options.encoding));
   const text = sample.toString().trimStart();
   const format = options.format ?? formatOf(text);
   if (text === "" && sample.length < SAMPLE_BYTES) return { format, lines: splitJson(bytes) };
   // UTF-16 without a byte-order mark is often valid UTF-8.
-  if (/^[^\n]*\n?\0/.test(text)) throw new CliError("invalid", NOT_TEXT);
+  if (/^[^\n]*\n?\0/.test(text)) throw new CliError("invalid", `line 1: ${NOT_TEXT}`);
   const isTable = format === "csv" || format === "tsv";
   const misfit = (isTable ? JSON_ONLY : TABLES_ONLY).find((name) => options[name] !== undefined);
   if (misfit !== undefined) {
@@ -62,7 +62,10 @@ export async function readRecords(
         "it does not begin as JSON: if it is a table, name the column that holds each record's key with --key",
       );
     const delimiter = options.delimiter ?? (format === "tsv" ? "\t" : undefined);
-    const rows = readTable(bytes, findTableShape(sample, { ...options, delimiter }), options);
+    // A line that the end of the sample cuts would seem to lack cells.
+    const end = sample.length < SAMPLE_BYTES ? 0 : sample.lastIndexOf("\n") + 1;
+    const shape = findTableShape(sample.subarray(0, end || undefined), { ...options, delimiter });
+    const rows = readTable(bytes, shape, options);
     return { format, lines: behind(start, rows) };
   }
   const isLines = format === "jsonl" && options.records === undefined;
@@ -74,6 +77,20 @@ export async function readRecords(
     format: isLines ? format : "json",
     lines: options.dynamodb ? unwrapped(lines, options.replace === true) : lines,
   };
+}
+
+/** Reads enough of a text to tell its format. If a byte of that part is no text, the error names its line. */
+async function withSample(text: AsyncIterable<Uint8Array>): ReturnType<typeof peek> {
+  let sound: Buffer = Buffer.alloc(0);
+  try {
+    return await peek(text, (sample) => {
+      sound = sample;
+      return showsFormat(sample);
+    });
+  } catch (error) {
+    if (!(error instanceof CliError && error.message === NOT_TEXT)) throw error;
+    throw new CliError("invalid", `line ${sound.toString().split(/\r\n?|\n/).length}: ${NOT_TEXT}`);
+  }
 }
 
 /** One line of JSON is enough, because it may come from a log that somebody follows. */

@@ -55,3 +55,34 @@ describe("with --pad-rows", () => {
     expect(say.mock.calls).toEqual([[expect.stringContaining("line 3 counts as a record")]]);
   });
 });
+
+test("an inch mark is text, beside cells that are quoted", async () => {
+  const { texts } = await read('id,a,b\n1,27" wide,"x, y"\n2,"""Ada"", 5""",3" x 4"\n', {});
+  expect(texts.map((text) => JSON.parse(text!))).toEqual([
+    { id: "1", a: '27" wide', b: "x, y" },
+    { id: "2", a: '"Ada", 5"', b: '3" x 4"' },
+  ]);
+});
+
+describe("a row that is longer than the header", () => {
+  const LEEDS = '{"id":"1","street":"High St","note":""}';
+
+  test.each(["", ","])("is a fault although its last cell is empty (end %j)", async (end) => {
+    const { texts } = await read(`id,street,note\n1,High St,${end}\n2,12, rue Haute,${end}\n`, {});
+    expect(texts).toEqual([LEEDS, expect.stringContaining("Quote a cell that has the separator")]);
+  });
+
+  test("is read with a remark if all rows end with a delimiter", async () => {
+    const say = vi.fn();
+    expect((await read("id,street,note\n1,High St,,\n", { say })).texts).toEqual([LEEDS]);
+    expect(say.mock.calls).toEqual([[expect.stringContaining("end with empty cells")]]);
+  });
+
+  test("is a fault if the header lacks its first name, as from R's write.table", async () => {
+    const { texts } = await read('"id","note"\n"1","a","x"\n"2","b",""\n', {});
+    expect(texts).toEqual([
+      expect.stringContaining("no name for its column 3"),
+      expect.stringContaining("it has 3 cells"),
+    ]);
+  });
+});

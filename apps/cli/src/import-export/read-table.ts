@@ -6,7 +6,6 @@ import { END_OF_DATA, markHider, valueOfCell, whyUnclear } from "./cell-syntax.t
 import {
   isBlank,
   isComment,
-  isNumbered,
   parserOptions,
   type TableOptions,
   type TableShape,
@@ -108,19 +107,28 @@ async function* rowsOf(
   shape: TableShape,
 ): AsyncGenerator<ParsedRow[]> {
   const rows: ParsedRow[] = [];
-  const parser = new Parser({
-    ...parserOptions(shape),
-    on_record: (cells: string[], { lines, bytes }) =>
-      void rows.push({ cells, lines, nextOffset: shape.skipped.bytes + bytes }),
-  }).resume();
+  const parser = new Parser(
+    parserOptions(shape, (cells, { lines, bytes }) =>
+      rows.push({ cells, lines, nextOffset: shape.skipped.bytes + bytes }),
+    ),
+  ).resume();
+  const write = (piece: Uint8Array | string): Promise<unknown> =>
+    new Promise((written) => parser.write(piece, written));
   const ended = finished(parser).catch((error: unknown) => error);
   const hide = shape.syntax === "backslashed" ? markHider() : undefined;
   let left = shape.skipped.bytes;
-  for await (const piece of bytes) {
-    const own = piece.subarray(left);
-    left = Math.max(0, left - piece.length);
-    if (await new Promise((written) => parser.write(hide?.(own) ?? own, written))) break;
-    yield rows.splice(0);
+  try {
+    for await (const piece of bytes) {
+      const own = piece.subarray(left);
+      left = Math.max(0, left - piece.length);
+      if (await write(hide?.(own) ?? own)) break;
+      yield rows.splice(0);
+    }
+  } catch (error) {
+    // The parser looks some bytes ahead. Without these, it would keep the last whole row, and that would be blamed.
+    await write("....");
+    yield rows;
+    throw error;
   }
   if (parser.writable) parser.end();
   const error = await ended;
@@ -142,15 +150,20 @@ function objectOf(shape: TableShape, cells: readonly string[]): Pick<Line, "text
     return faulty(
       `${names} has no name for its column ${unnamed + 1}, "${cells[unnamed]}": add the missing name to ${names}, or quote a cell that has the separator in it`,
     );
-  if (cells.length < columns.length)
+  if (cells.length < columns.length || cells.length > shape.cellsMax) {
+    const cure =
+      cells.length < columns.length
+        ? "If rows may lack their last cells, add --pad-rows"
+        : "Quote a cell that has the separator in it, or remove the empty cells at its end";
     return faulty(
-      `it has ${cells.length === 1 ? "1 cell" : `${cells.length} cells`}, and ${names} names ${columns.length}. If rows may lack their last cells, add --pad-rows`,
+      `it has ${cells.length === 1 ? "1 cell" : `${cells.length} cells`}, and ${names} names ${columns.length}. ${cure}`,
     );
+  }
   if (columns.length > 1 && columns.every((name, i) => name === cells[i]))
     return faulty("it repeats the header: remove it, or import each table from a file of its own");
   const fields: string[] = [];
   for (const [i, name] of columns.entries()) {
-    if (name === "" || (i === 0 && shape.skipsRowNumbers && isNumbered(cells))) continue;
+    if (name === "") continue;
     const isKey = keyColumns.includes(name);
     const cell = isKey ? cells[i]!.trim() : cells[i]!;
     if (isKey && ROUNDED.test(cell))

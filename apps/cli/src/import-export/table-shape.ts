@@ -1,4 +1,4 @@
-import { CsvError, type Options, parse } from "csv-parse/sync";
+import { CsvError, type InfoRecord, type Options, parse } from "csv-parse/sync";
 import { CliError } from "../cli-error.ts";
 import { quote } from "../shared/connection/command-to-paste.ts";
 import { LINE_BYTES_MAX } from "../shared/input/read-lines.ts";
@@ -43,8 +43,8 @@ export interface TableShape extends Omit<Reading, "rows"> {
   readonly hasHeader: boolean;
   readonly columns: Row;
   readonly keyColumns: Row;
-  /** The first column has row numbers, which change when a table is sorted. */
-  readonly skipsRowNumbers: boolean;
+  /** The most cells that a row may have. It exceeds the columns if the first rows all end with more delimiters. */
+  readonly cellsMax: number;
   /** Comments stand above the table, and its first record does not look like one. */
   readonly hasComments: boolean;
 }
@@ -57,16 +57,38 @@ const OTHER_DELIMITER = "If another character stands between the cells, name it 
 /** A number, a date, a time or a mail address. Few columns have such a name. */
 const DATA = /^[-+]?\d[\d.,:/ TZ+-]*$|^[^\s@]+@[^\s@]+$/;
 
-/** The parser is strict about quotation marks. Its lenient modes would swallow the rows after a stray one. */
-export function parserOptions({ delimiter, syntax, isSpaced }: Dialect): Options {
-  return {
+/** A mark that may be meant as syntax: at the begin of a cell, or behind a delimiter or a backslash. */
+const UNCLEAR_MARK = /^[\s=]*"|[,;\t|\\]"/;
+
+/**
+ * Gives each row to `onRow`. A mark within a cell that is not quoted is text, as in `27" wide`. For that the parser must
+ * be lenient, and then it also accepts a quoted cell that is closed wrongly, which may have swallowed rows. It leaves
+ * the opening mark in such a cell. So a cell with an unclear mark is an error, unless its row quotes it properly.
+ */
+export function parserOptions(
+  { delimiter, syntax, isSpaced }: Dialect,
+  onRow: (cells: Row, info: InfoRecord) => void,
+): Options {
+  const isQuoted = syntax === "quoted" || syntax === "backslashed";
+  const options: Options<undefined, { record: Row; raw: string }> = {
     delimiter,
-    quote: syntax === "quoted" || syntax === "backslashed" ? '"' : null,
+    quote: isQuoted ? '"' : null,
     ltrim: isSpaced,
     record_delimiter: ["\r\n", "\n", "\r"],
     relax_column_count: true,
+    relax_quotes: true,
+    raw: true,
     max_record_size: LINE_BYTES_MAX,
+    on_record: ({ record, raw }, info) => {
+      const isStray = (cell: string): boolean =>
+        UNCLEAR_MARK.test(cell) && !raw.includes(`"${cell.replaceAll('"', '""')}"`);
+      if (isQuoted && raw.includes('"') && record.some(isStray))
+        throw new CsvError("INVALID_OPENING_QUOTE", "a quotation mark is out of place");
+      onRow(record, info);
+    },
   };
+  // The types of the parser do not know that `raw` changes what `on_record` gets.
+  return options as unknown as Options;
 }
 
 /** Finds the header and the delimiter in the beginning of a table. Throws `CliError` unless both are clear. */
@@ -91,14 +113,13 @@ export function findTableShape(sample: Buffer, options: TableOptions): TableShap
       `line ${line}: two columns are called "${visible(double)}": rename one of them`,
     );
   const isRenamed = named === undefined && columns[0] !== rows[0]![0]!.trim();
-  const skipsRowNumbers =
-    isRenamed && !keyColumns.includes(columns[0]!) && records.every(isNumbered);
+  const cellsMax = cellsMaxOf(records, columns);
   if (line > 1) say?.(`the table begins in line ${line}; what stands above it is left out`);
-  if (skipsRowNumbers)
+  if (isRenamed) say?.(`the first column has no name, so it is stored as "${columns[0]}"`);
+  if (cellsMax > columns.length)
     say?.(
-      "the first column has row numbers and no name, so it is left out; to keep it, name it in the header",
+      "the rows end with empty cells that have no column, and these are left out. If a cell has the separator in it, the later cells have moved: quote that cell",
     );
-  else if (isRenamed) say?.(`the first column has no name, so it is stored as "${columns[0]}"`);
   if (header === undefined && (standsOut(rows) || (columns.length > 2 && widthOf(rows[0]) === 1)))
     say?.(`line ${line} counts as a record; if it is a title or a header, remove it`);
   if (named === undefined && columns.some((name) => DATA.test(name)))
@@ -109,7 +130,7 @@ export function findTableShape(sample: Buffer, options: TableOptions): TableShap
     hasHeader: header !== undefined,
     columns,
     keyColumns,
-    skipsRowNumbers,
+    cellsMax,
     hasComments,
   };
 }
@@ -146,11 +167,7 @@ function* readingsOf(
 function firstRows(bytes: Buffer, dialect: Dialect): Row[] {
   const rows: Row[] = [];
   try {
-    parse(bytes, {
-      ...parserOptions(dialect),
-      to: FIRST_ROWS,
-      on_record: (row: string[]) => void rows.push(row),
-    });
+    parse(bytes, { ...parserOptions(dialect, (row) => rows.push(row)), to: FIRST_ROWS });
   } catch (error) {
     if (!(error instanceof CsvError)) throw error;
   }
@@ -278,6 +295,18 @@ function namesOf([first = [], ...others]: readonly Row[]): Row {
   return names.with(0, name);
 }
 
+/**
+ * Some programs write a delimiter behind each cell of a record, but not behind the last name of the header. If only
+ * some rows are longer than the header, a cell of theirs has the delimiter in it, and the later cells have moved.
+ */
+function cellsMaxOf(records: readonly Row[], columns: Row): number {
+  const whole = records.filter(({ length }) => length >= columns.length);
+  const least = Math.min(...whole.map(({ length }) => length));
+  const shortest = whole.filter(({ length }) => length === least);
+  const isSpare = (row: Row): boolean => widthOf(row.slice(columns.length)) === 0;
+  return whole.length > 0 && shortest.every(isSpare) ? least : columns.length;
+}
+
 /** Whether the first row has words in a column in which all the others have digits. */
 function standsOut([first = [], ...others]: readonly Row[]): boolean {
   const hasDigits = (i: number): boolean => others.every((row) => /\d/.test(row[i] ?? ""));
@@ -305,4 +334,3 @@ function widthOf(row: Row = []): number {
 
 export const isBlank = (row: Row): boolean => row.every((cell) => cell.trim() === "");
 export const isComment = (row: Row = []): boolean => row[0]?.startsWith("#") === true;
-export const isNumbered = (row: Row): boolean => /^\d+$/.test(row[0]!.trim());

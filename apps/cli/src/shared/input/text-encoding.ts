@@ -1,4 +1,5 @@
-import { getBOMEncoding } from "@exodus/bytes/encoding-lite.js";
+// Node's own decoder misreads Korean and Big5 text.
+import { getBOMEncoding, TextDecoder } from "@exodus/bytes/encoding.js";
 
 /**
  * The decoder for a text that begins with these bytes. A byte-order mark has priority over `encoding`, as in browsers.

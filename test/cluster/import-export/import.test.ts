@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { appendFileSync, existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -193,6 +193,7 @@ test("with --replace, the last of several records with one key wins", async () =
   await cluster.run(["bucket", "create", "last", "--mode", "lww"]);
   expect(await cluster.run(["import", "last", file, "--key", "id", "--replace"])).toMatchObject({
     code: 0,
+    stdout: expect.stringContaining("297 records were replaced, because the file repeats the key"),
   });
   for (const record of records.slice(-3)) {
     const { stdout } = await cluster.run(["get", "last", String(record.id)]);
@@ -208,8 +209,9 @@ test.each(["siblings", "lww", "linearizable"])(
     await cluster.run(["put", mode, "ada", "stored"]);
     const line = (await cluster.run(["export", mode])).stdout.replace("stored", "edited");
     writeFileSync(file, line + line.replace('"ada"', '"ben"'));
-    const { stdout } = await cluster.run(["import", mode, file, "--json"]);
+    const { code, stdout } = await cluster.run(["import", mode, file, "--json"]);
     const isBeside = mode === "siblings";
+    expect(code).toBe(isBeside ? 0 : 2);
     expect(JSON.parse(stdout)).toMatchObject(
       isBeside ? { written: 2 } : { written: 1, skipped: 1 },
     );
@@ -217,6 +219,56 @@ test.each(["siblings", "lww", "linearizable"])(
     expect(values.sort()).toEqual(isBeside ? ["edited", "stored"] : ["stored"]);
   },
 );
+
+test.each(["lww", "linearizable"])(
+  "a key that the file repeats with another value is named, and fails the import in mode %s",
+  async (mode) => {
+    const [name, file] = [`orders-${mode}`, join(cluster.directory, `orders-${mode}.csv`)];
+    await cluster.run(["bucket", "create", name, "--mode", mode]);
+    const args = ["import", name, file, "--key", "id"];
+    writeFileSync(file, "id,item\no1,tea\no1,tea\n");
+    for (const _ of [1, 2]) expect(await cluster.run(args)).toMatchObject({ code: 0, stderr: "" });
+    writeFileSync(file, 'id,item\no2,tea\no2,milk\no3,"rice');
+    expect((await cluster.run(args)).stderr).toContain(
+      'line 3 is skipped: it repeats the key "o2"',
+    );
+    appendFileSync(file, '"\n');
+    const resumed = await cluster.run(args);
+    expect(resumed).toMatchObject({ code: 2, stderr: expect.stringContaining("1 record is not") });
+    expect(resumed.stderr).toContain("continuing after line 3");
+  },
+);
+
+test("a key with siblings is refused by a bucket that would keep only one of them", async () => {
+  const file = join(cluster.directory, "two.ndjson");
+  writeNdjson(
+    file,
+    [["a", "b"], ["c"]].map((values, i) => ({ key: `k${i}`, values, context: "" })),
+  );
+  await cluster.run(["bucket", "create", "two", "--mode", "lww"]);
+  const { code, stderr } = await cluster.run(["import", "two", file]);
+  expect([code, stderr]).toEqual([
+    2,
+    expect.stringContaining("line 1 cannot be written: it has 2"),
+  ]);
+  expect(await keysOf("two")).toEqual(["k1"]);
+});
+
+test("lines of JSON spell out the characters that would control a terminal", async () => {
+  const text = "a\u202eb\u009b";
+  await cluster.run(["put", "controls", text, text, "--group", text]);
+  for (const [command, ...more] of [
+    ["export"],
+    ["keys", "--json"],
+    ["groups", "--json"],
+    ["range", "--json"],
+    ["watch", text, "--group", text, "--json", "--count", "1"],
+  ]) {
+    const { stdout } = await cluster.run([command!, "controls", ...more]);
+    expect(stdout, command).toContain('"a\\u202eb\\u009b"');
+    expect(stdout, command).not.toMatch(/[\u202e\u009b]/);
+  }
+});
 
 test("linearizable keys that have values are noticed after many new ones", async () => {
   await cluster.run(["bucket", "create", "late", "--mode", "linearizable"]);

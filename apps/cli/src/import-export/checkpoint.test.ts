@@ -52,17 +52,20 @@ test("a file that was changed or cut before the checkpoint is imported from the 
   expect(await new Checkpoint([file], job).load()).toEqual(BEGINNING);
 });
 
-test("a file that was changed after a malformed record is imported from the beginning", async () => {
-  const whole = { ...progress, offset: 400_000 };
-  const lines = "{}\n".repeat(200_000);
-  writeFileSync(file, lines);
-  await new Checkpoint([file], job).save(whole);
-  expect(await new Checkpoint([file], job).load()).toMatchObject(whole);
-  // In the middle, where no digest reaches.
-  writeFileSync(file, `${lines.slice(0, 200_001)}[]${lines.slice(200_003)}`);
-  utimesSync(file, 1, 1);
-  expect(await new Checkpoint([file], job).load()).toEqual(BEGINNING);
-});
+test.each([1, 0])(
+  "a file with %i malformed records that was changed in its middle is imported from the beginning",
+  async (malformed) => {
+    const whole = { ...progress, malformed, offset: 400_000 };
+    const lines = "{}\n".repeat(200_000);
+    writeFileSync(file, lines);
+    await new Checkpoint([file], job).save(whole);
+    expect(await new Checkpoint([file], job).load()).toMatchObject(whole);
+    // In the middle, where no digest reaches.
+    writeFileSync(file, `${lines.slice(0, 200_001)}[]${lines.slice(200_003)}`);
+    utimesSync(file, 1, 1);
+    expect(await new Checkpoint([file], job).load()).toEqual(BEGINNING);
+  },
+);
 
 test("without a valid checkpoint, an import starts from the beginning", async () => {
   const checkpoint = new Checkpoint([file], job);

@@ -15,7 +15,9 @@ export interface Progress {
   readonly malformed: number;
   /** Number of `records` that were in the store before. */
   readonly unchanged?: number;
-  /** Records that were deleted or replaced, or that have expired, since an earlier import wrote them. */
+  /** Number of `records` that have replaced an earlier record of the same import. */
+  readonly replacing?: number;
+  /** Records whose key has another value that stays, or that have gone since an earlier import wrote them. */
   readonly skipped?: number;
   /** Records that had expired before they were written. */
   readonly expired?: number;
@@ -91,6 +93,7 @@ export class Checkpoint {
     const { clusterId, bucket, generation, key, settings } = this.#job;
     const { several, file: state, ...progress } = stored;
     const file = this.#files[several?.file ?? 0];
+    const hasFaults = stored.malformed > 0 || (stored.skipped ?? 0) > 0;
     const isSame =
       stored.format === 1 &&
       stored.clusterId === clusterId &&
@@ -101,7 +104,7 @@ export class Checkpoint {
       file !== undefined &&
       (several === undefined || several.before === (await this.#hashBefore(several.file))) &&
       stored.digest === (await digestOf(file, stored.offset)) &&
-      !(stored.malformed > 0 && state !== undefined && (await wasRepaired(file, state)));
+      !(state !== undefined && (await wasEdited(file, state, hasFaults)));
     return isSame ? { ...progress, ...(several && { file: several.file }) } : BEGINNING;
   }
 
@@ -132,12 +135,13 @@ export class Checkpoint {
 }
 
 /**
- * Whether somebody may have repaired what was malformed, at a place that the digest does not cover. New lines at the
- * end are no repair.
+ * Whether somebody may have changed a record at a place that the digest does not cover. Such a change keeps the size of
+ * the file, unless something else was repaired too. New lines at the end are no repair.
  */
-async function wasRepaired(name: string, before: FileState): Promise<boolean> {
+async function wasEdited(name: string, before: FileState, hasFaults: boolean): Promise<boolean> {
   const { mtimeMs, size } = await stat(name);
   if (mtimeMs === before.modifiedMs) return false;
+  if (!hasFaults) return size === before.size;
   return size <= before.size || (await digestOf(name, before.size)) !== before.digest;
 }
 

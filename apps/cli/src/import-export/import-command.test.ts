@@ -33,3 +33,11 @@ test("a download that was cut off is told with the last line that was read", asy
   expect(stderr).toMatch(/nothing after line \d+ was read\n$/);
   expect(code).toBe(2);
 });
+
+test("a dry run names the first record that repeats a key, and counts all", async () => {
+  const file = join(directory, "orders.csv");
+  writeFileSync(file, "id,item\no1,tea\no2,rice\no1,milk\no1,salt\n");
+  const { stdout, stderr } = await tryOut(file);
+  expect(stderr).toMatch(/^line 4: it repeats the key "o1" .*\n$/);
+  expect(stdout).toContain("2 with a repeated key");
+});

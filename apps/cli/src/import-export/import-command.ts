@@ -11,6 +11,7 @@ import { flagWords } from "../shared/input/flag-words.ts";
 import { KEY_TYPES, type KeyType } from "../shared/input/key-types.ts";
 import { notEmpty } from "../shared/input/not-empty.ts";
 import type { OptionsOf } from "../shared/input/option-types.ts";
+import { decoderFor } from "../shared/input/text-encoding.ts";
 import { ttl } from "../shared/input/ttl.ts";
 import { jsonLine } from "../shared/output/json-line.ts";
 import { valuesToJson } from "../shared/output/key-value-text.ts";
@@ -28,7 +29,8 @@ import { BEGINNING, Checkpoint, type Progress } from "./checkpoint.ts";
 import { checkDataFile } from "./dynamodb-export.ts";
 import { type Expiring, endOf, timeOf, withExpiry, withExpiryRemark } from "./expiring.ts";
 import { TTL_MEANINGS } from "./expiry-field.ts";
-import { importLines, type LineOutcome, placeOf, recordOf } from "./import-lines.ts";
+import { faultTeller, placeText } from "./fault-teller.ts";
+import { importLines, type LineOutcome, placeOf, recordOf, repeatInWords } from "./import-lines.ts";
 import { ImportTally } from "./import-tally.ts";
 import { checkFit, type ImportedTable, importedInWords } from "./imported-table.ts";
 import { type ImportInput, type InputFile, inputFiles } from "./input-files.ts";
@@ -36,12 +38,11 @@ import { makeExportedBucket } from "./make-exported-bucket.ts";
 import { type FileRecords, readFiles } from "./read-files.ts";
 import { FORMATS } from "./read-records.ts";
 import type { RecordShape } from "./record-shape.ts";
+import { SeenKeys } from "./seen-keys.ts";
 import { withSortKeys } from "./sort-keys.ts";
 
 const KEY_SEPARATOR = "/";
 const SAVE_EVERY_MS = 1_000;
-/** Further malformed records and failed writes are counted but not shown. */
-const SHOWN_MAX = 100;
 /** Number of records that a dry run shows. */
 const PREVIEWED_MAX = 5;
 
@@ -149,7 +150,7 @@ function keyTypeNames(text: string): KeyType[] {
 
 function encodingNamed(name: string): string {
   try {
-    return new TextDecoder(name).encoding;
+    return decoderFor(new Uint8Array(), name).encoding;
   } catch {
     throw new InvalidArgumentError("It is not known: convert the file with iconv.");
   }
@@ -188,8 +189,8 @@ a bucket takes one full export of one table, and the incremental ones that follo
 BUCKET.import-times remembers what it has.
 
 Exit codes:
-  0  all records are written
-  2  some records are malformed or were refused; all others are written, up to where the file could be read
+  0  all records are written, were there before, or have expired
+  2  some records are malformed, or were refused or skipped; all others are written, up to where the file could be read
   4  some writes failed
   5  some writes are in doubt
 
@@ -306,13 +307,12 @@ class FileImport {
     const { files, records, checkpoint, bar, options } = this.#parts;
     const stop = new StopSignal();
     const save = saver(checkpoint, () => this.#times?.isResumable !== false, bar.say);
-    const faultOf = faultTeller(options.json === true, files);
+    const tell = faultTeller(options.json === true, files, bar.say);
     try {
       await this.#times?.open(options.acceptMismatch === true);
       for await (const outcome of await this.#outcomes(stop.until(records.lines))) {
         tally.add(outcome);
-        const isFault = outcome.type === "malformed" || outcome.type === "failed";
-        if (isFault && tally.faults <= SHOWN_MAX) bar.say(faultOf(outcome));
+        tell(outcome);
         bar.update(records.bytesRead(), tally.records);
         await save.ifDue(tally.progress, SAVE_EVERY_MS);
       }
@@ -381,8 +381,9 @@ async function tryOut(terminal: Terminal, input: ImportInput, options: Options):
   const shape = shapeOf(options);
   const say = (text: string): void => note(terminal, visible(text));
   const { lines, format, placeInWords } = await open(terminal, files, BEGINNING, options, say);
-  const faultOf = faultTeller(options.json === true, files);
-  let [good, deletions, expired, malformed] = [0, 0, 0, 0];
+  const tell = faultTeller(options.json === true, files, say);
+  const seen = new SeenKeys();
+  let [good, deletions, expired, malformed, repeated] = [0, 0, 0, 0, 0];
   let expiring: Expiring | undefined;
   let more = "";
   for await (const line of withSortKeys(withExpiryRemark(lines, shape, say), {
@@ -396,15 +397,8 @@ async function tryOut(terminal: Terminal, input: ImportInput, options: Options):
     if (line.text?.trim() === "") continue;
     const record = recordOf(line, { shape, group: options.group });
     if (typeof record === "string") {
-      if (++malformed <= SHOWN_MAX) {
-        const outcome = {
-          ...placeOf(line),
-          type: "malformed",
-          detail: record,
-          inDoubt: false,
-        } as const;
-        note(terminal, faultOf(outcome));
-      }
+      malformed++;
+      tell({ ...placeOf(line), type: "malformed", detail: record, inDoubt: false });
       continue;
     }
     const endMs = endOf(record, options.ttl);
@@ -413,6 +407,12 @@ async function tryOut(terminal: Terminal, input: ImportInput, options: Options):
     else {
       const isEnding = endMs < Infinity;
       if (isEnding) expiring = withExpiry(expiring, endMs);
+      if (!seen.add(record) && line.changedMicros === undefined && ++repeated === 1) {
+        const fate = options.replace
+          ? "Only the last record of a key stays"
+          : "Only a bucket with siblings keeps different records of one key";
+        say(`${placeText(placeOf(line), files)}: ${repeatInWords(record)}. ${fate}`);
+      }
       if (++good > PREVIEWED_MAX) continue;
       const group = record.group && Buffer.from(record.group).toString();
       const key = Buffer.from(record.key).toString();
@@ -433,11 +433,12 @@ async function tryOut(terminal: Terminal, input: ImportInput, options: Options):
     ...(deletions && { wouldDelete: deletions }),
     ...(expired && { expired }),
     ...(expiring && { expiring }),
+    ...(repeated && { repeated }),
     malformed,
     format,
   };
   const deleted = deletions > 0 ? ` and ${deletions} deleted` : "";
-  const words = `${recordsOf(good)} of ${format} would be written${deleted}, ${expired > 0 ? `${expired} expired, ` : ""}${malformed} malformed`;
+  const words = `${recordsOf(good)} of ${format} would be written${deleted}, ${expired > 0 ? `${expired} expired, ` : ""}${repeated > 0 ? `${repeated} with a repeated key, ` : ""}${malformed} malformed`;
   // JSON: With --dry-run, the last line:
   print(terminal, options.json === true ? JSON.stringify(counts) : words);
   if (malformed > 0) throw new CliError("invalid", `${recordsOf(malformed)} malformed${more}`);
@@ -566,20 +567,5 @@ function saver(
     async remove(): Promise<void> {
       await target?.remove().catch(() => {});
     },
-  };
-}
-
-/** Returns a function that says what is wrong with a record. */
-function faultTeller(json: boolean, files: readonly InputFile[]) {
-  return (outcome: Omit<LineOutcome, "progress">): string => {
-    const { line, record, type, detail: message, inDoubt } = outcome;
-    const file = outcome.file === undefined ? undefined : files[outcome.file]!.name;
-    if (json) {
-      return JSON.stringify({ file, line, record, type, message, ...(inDoubt && { inDoubt }) });
-    }
-    const place = record === undefined ? `line ${line}` : `record ${record} (line ${line})`;
-    const what = type === "failed" ? "failed" : "cannot be written";
-    const where = file === undefined ? place : `${place} of ${visible(file)}`;
-    return `${where} ${inDoubt ? "may or may not be written" : what}: ${visible(message)}`;
   };
 }

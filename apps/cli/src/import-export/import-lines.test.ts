@@ -192,7 +192,7 @@ test("records of one key are written in the order of the file, and do not hold u
   // With the context of the first write, the second one is later, whatever the clocks of the nodes say.
   await vi.waitFor(() => expect(events.at(-1)).toBe('a2 after "a1"'));
   waiting.shift()!();
-  expect(await types).toEqual(["written", "written", "written"]);
+  expect(await types).toEqual(["written", "replacing", "written"]);
 });
 
 test("after a record that failed, later ones of its key are not written, so that a repeated import keeps the order", async () => {
@@ -223,6 +223,15 @@ test("where the last write wins, a key that only stand-ins call absent is not wr
     return importObjects(each('{"id":"a"}'), put, { bucket, mode: "lww" });
   };
   expect([await answeredBy(1), await answeredBy(2)]).toEqual([["failed"], ["written"]]);
+});
+
+test("where the last write wins, a repeated key is skipped even if the read misses the earlier record", async () => {
+  const put: RawBucket["put"] = async () => ({ effect: "written" }) as Written;
+  const receipt = { primaries: 1, required: 1, intersects: false };
+  const get = async () => ({ siblings: [], context: new Uint8Array(0), receipt });
+  const bucket = { name: "b", isLinearizable: false, get, put } as unknown as RawBucket;
+  const lines = each('{"id":"a","n":1}', '{"id":"a","n":2}');
+  expect(await importObjects(lines, put, { bucket, mode: "lww" })).toEqual(["written", "skipped"]);
 });
 
 test("where siblings are kept, a record does not replace the one before it", async () => {

@@ -27,6 +27,7 @@ import { compactJson } from "./compact-json.ts";
 import { KeyOrder } from "./key-order.ts";
 import { parseLine } from "./record.ts";
 import { type BucketKind, type ImportRecord, intoGroup, type RecordShape } from "./record-shape.ts";
+import { SeenKeys } from "./seen-keys.ts";
 
 export interface ImportOptions {
   readonly bucket: RawBucket;
@@ -56,13 +57,14 @@ export interface ImportOptions {
 
 /**
  * The result for a record.
+ * - `replacing`: it was written over an earlier record of this import, as `replace` asks.
  * - `unchanged`: it was already in the store.
  * - `skipped`: its key has another value that stays, or an earlier import wrote it and it has gone since.
  * - `expired`: it had expired before it was written.
  * - `deleted`: it asked to delete its key, which has no value now.
  * - `outdated`: something newer was imported for its key.
  */
-type Fate = "written" | "unchanged" | "skipped" | "expired" | "deleted" | "outdated";
+type Fate = "written" | "replacing" | "unchanged" | "skipped" | "expired" | "deleted" | "outdated";
 
 /**
  * The result for a line. `progress` covers it and all lines before it. It does not change any more after the first
@@ -107,10 +109,11 @@ export async function* importLines(
     return prepared;
   };
   const order = new KeyOrder<Seen | undefined>();
+  const seen = new SeenKeys();
   const newKeys: NewKeys = { inARow: 0 };
   const outcomes = mapConcurrently(lines, options.concurrency, async (line) => ({
     line,
-    ...(await importLine(line, options, ready, order, newKeys)),
+    ...(await importLine(line, options, ready, order, seen, newKeys)),
   }));
   for await (const { line, type, detail, inDoubt = false } of outcomes) {
     const { stopsReading } = line;
@@ -170,6 +173,8 @@ export function countsWith<Counts extends Omit<Progress, "offset" | "lines">>(
   switch (type) {
     case "written":
       return { ...counts, records: records + 1 };
+    case "replacing":
+      return { ...counts, records: records + 1, replacing: (counts.replacing ?? 0) + 1 };
     case "unchanged":
       return { ...counts, records: records + 1, unchanged: unchanged + 1 };
     case "skipped":
@@ -191,6 +196,7 @@ async function importLine(
   options: ImportOptions,
   ready: (record: ImportRecord) => Promise<void>,
   order: KeyOrder<Seen | undefined>,
+  seen: SeenKeys,
   newKeys: NewKeys,
 ): Promise<Pick<LineOutcome, "type" | "detail"> & { readonly inDoubt?: boolean }> {
   const { number, knownAs = number, text } = line;
@@ -200,7 +206,8 @@ async function importLine(
   const compact = compactJson(text!);
   const ttlMs = record.ttlMs ?? options.ttlMs;
   let written = 0;
-  let type: Fate = "written";
+  let type = "written" as Fate;
+  let isRepeated = false;
   const operationIdOf = (index: number): string => {
     written = index;
     const content = contentOf(compact, record.values[index]!, { ...options, ttlMs });
@@ -224,15 +231,19 @@ async function importLine(
         type = "expired";
         return remove(record, target);
       }
-      if (options.bucket.isLinearizable) {
-        type = await writeLinearizable(record, target, newKeys);
-        return undefined;
-      }
-      const result = await write(record, before, target, operationIdOf);
+      isRepeated = seen.has(record);
+      const result = options.bucket.isLinearizable
+        ? { fate: await writeLinearizable(record, target, newKeys), last: undefined }
+        : await write(record, { before, isRepeated }, target, operationIdOf);
       type = result.fate;
+      if (type !== "expired") seen.add(record);
       return result.last;
     };
     await order.run(record.key, work, record.group);
+    if (type === "skipped") return { type, detail: whySkipped(record, isRepeated, options) };
+    // The changes of a table are meant to replace each other.
+    if (type === "written" && isRepeated && options.replace && line.changedMicros === undefined)
+      return { type: "replacing", detail: repeatInWords(record) };
     return { type, detail: "" };
   } catch (error) {
     if (!(error instanceof CoterieError)) throw error;
@@ -242,6 +253,19 @@ async function importLine(
     // An invalid record would be refused again.
     return { ...failure, type: error.code === "INVALID" ? "malformed" : "failed", detail };
   }
+}
+
+export function repeatInWords({ key }: ImportRecord): string {
+  return `it repeats the key "${Buffer.from(key)}" of an earlier record`;
+}
+
+function whySkipped(record: ImportRecord, isRepeated: boolean, { mode }: ImportOptions): string {
+  const key = `its key "${Buffer.from(record.key)}"`;
+  if (mode === "siblings")
+    return `an earlier import has written it, and ${key} was deleted or changed since. --replace writes it again`;
+  return isRepeated
+    ? `${repeatInWords(record)}, and a key of this bucket has one value. Repeat --key to combine fields that tell the records apart, or add --replace to keep only the last one`
+    : `${key} has another value, or was deleted since an earlier import. --replace writes it`;
 }
 
 /**
@@ -345,15 +369,20 @@ function isAmong(
 
 /**
  * Writes the values of a record. `before` is the write of the previous record with this key, if it has only just ended.
- * `last` is the last write that this call made.
+ * With `isRepeated`, there was such a record. `last` is the last write that this call made.
  */
 async function write(
   { key, group, values, definition: exported }: ImportRecord,
-  before: Seen | undefined,
+  { before, isRepeated }: { readonly before: Seen | undefined; readonly isRepeated: boolean },
   { bucket, replace, mode, contested, write: options, ttlMs, clusterTime, queue }: ImportOptions,
   operationIdOf: (index: number) => string,
 ): Promise<{ readonly fate: Fate; readonly last: Seen | undefined }> {
   const isLastWins = (mode ?? exported?.mode) === "lww";
+  if (isLastWins && values.length > 1)
+    throw new CoterieError(
+      "INVALID",
+      `it has ${values.length} values, and a key of lww bucket "${bucket.name}" has one`,
+    );
   // The next write is surely the later one if its node learns the time of this one, whatever the clocks say.
   let basis: Basis = (isLastWins && before) || "unseen";
   const read = (): Promise<RawRead> =>
@@ -374,6 +403,8 @@ async function write(
       const isThere = values.every((value) => isAmong(siblings, value, { replace, ttlMs }));
       return { fate: isThere ? "unchanged" : "skipped", last: before };
     }
+    // With small quorums, the read may miss the earlier record.
+    if (isRepeated) return { fate: "skipped", last: before };
     if (!receipt.intersects && receipt.primaries < receipt.required)
       throw new CoterieError(
         "UNAVAILABLE",
@@ -387,7 +418,7 @@ async function write(
       (value.expiresAtMs === undefined && ttlMs !== undefined) ||
       !isAmong(siblings, value, { replace, ttlMs });
     missing = values.filter(isNew);
-    if (siblings.length > values.length - missing.length) contested.addOccupied(key, group);
+    if (siblings.length > values.length - missing.length) contested.add(key, group, isRepeated);
     if (missing.length === 0) return { fate: "unchanged", last: before };
   }
   let fate: Fate = "expired";
@@ -406,7 +437,7 @@ async function write(
     const now = effect === "superseded" ? "skipped" : (effect ?? "written");
     if (RANKS.indexOf(now) > RANKS.indexOf(fate)) fate = now;
   }
-  if (fate !== "expired") contested.addWritten(key, group);
+  if (isRepeated && !replace) contested.add(key, group, true);
   return { fate, last };
 }
 

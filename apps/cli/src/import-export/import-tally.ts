@@ -58,7 +58,8 @@ export class ImportTally {
   }
 
   summary(conflicts: number, seconds: number): ImportSummary {
-    const { records, unchanged = 0, skipped = 0, expired = 0, deleted, outdated } = this.#counts;
+    const { records, unchanged = 0, skipped = 0, expired = 0 } = this.#counts;
+    const { replacing, deleted, outdated } = this.#counts;
     const written = records - unchanged;
     const failed = this.faults;
     const doubt = this.#doubtful > 0 ? { inDoubt: this.#doubtful } : {};
@@ -68,6 +69,7 @@ export class ImportTally {
       unchanged,
       skipped,
       expired,
+      ...(replacing && { replaced: replacing }),
       ...(deleted && { deleted }),
       ...(outdated && { outdated }),
       failed,
@@ -77,10 +79,10 @@ export class ImportTally {
     };
   }
 
-  /** Throws the error with which the command ends, unless all records are written. */
+  /** Throws the error with which the command ends, unless the bucket has all records that are still valid. */
   check(): void {
     const [failed, doubtful] = [this.#failed, this.#doubtful];
-    const { malformed } = this.#counts;
+    const { malformed, skipped = 0 } = this.#counts;
     const { format, placeInWords } = this.#files;
     if (isAllMalformed(this.#counts) && failed === 0) throw nothingRead(format, malformed);
     const goOn = `run the same command again to continue after ${placeInWords(this.#progress)}`;
@@ -98,10 +100,11 @@ export class ImportTally {
       const cure = "remove the cause, and run the command again to continue";
       throw new CliError("invalid", `nothing after ${placeInWords(this.#cut)} was read: ${cure}`);
     }
-    if (malformed > 0) {
-      const lines = malformed === 1 ? "1 line" : `${malformed} lines`;
-      throw new CliError("invalid", `${lines} cannot be written; all others are`);
-    }
+    const left = [
+      malformed > 0 && `${malformed === 1 ? "1 line" : `${malformed} lines`} cannot be written`,
+      skipped > 0 && `${skipped === 1 ? "1 record is" : `${skipped} records are`} not stored`,
+    ].filter(Boolean);
+    if (left.length > 0) throw new CliError("invalid", `${left.join(", and ")}; all others are`);
   }
 }
 

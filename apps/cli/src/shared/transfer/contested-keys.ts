@@ -1,6 +1,5 @@
 import { CoterieError, type Key, type RawBucket, type ReadOptions } from "@coterie/client";
 import { bytesOfRead, type CallQueue, mapConcurrently } from "@coterie/client/core";
-import { xxh64 } from "@coterie/core";
 import { inGroup } from "../connection/group-option.ts";
 
 /** Keys that have more than one value after an import. */
@@ -16,7 +15,6 @@ export interface Conflicts {
 }
 
 const KEYS_MAX = 10_000;
-const FILTER_BITS = 2 ** 26;
 
 /**
  * Collects the keys that an import may leave with several values, and reads them when it is over. Only then is the
@@ -28,29 +26,10 @@ export class ContestedKeys {
     string,
     { readonly key: Key; readonly group: Key | undefined; readonly isRepeated: boolean }
   >();
-  /** A Bloom filter of the written keys. A key that it takes for another one is only read in vain. */
-  readonly #written = new Uint8Array(FILTER_BITS / 8);
   #isExact = true;
 
-  /** Call this for each record that is written. */
-  addWritten(key: Key, group?: Key): void {
-    const { high, low } = xxh64(bytesOf(key, group));
-    let isNew = false;
-    for (const hash of [high, low]) {
-      const bit = hash % FILTER_BITS;
-      const mask = 1 << (bit & 7);
-      isNew ||= (this.#written[bit >>> 3]! & mask) === 0;
-      this.#written[bit >>> 3]! |= mask;
-    }
-    if (!isNew) this.#add(key, group, true);
-  }
-
-  /** Call this if a key had other values before the import. */
-  addOccupied(key: Key, group?: Key): void {
-    this.#add(key, group, false);
-  }
-
-  #add(key: Key, group: Key | undefined, isRepeated: boolean): void {
+  /** Call this if a key had other values. `isRepeated`: an earlier record of the import has the key too. */
+  add(key: Key, group: Key | undefined, isRepeated: boolean): void {
     const name = Buffer.from(bytesOf(key, group)).toString("latin1");
     if (this.#keys.size < KEYS_MAX || this.#keys.has(name))
       this.#keys.set(name, { key, group, isRepeated });

@@ -25,6 +25,8 @@ export interface ImportSummary extends Summary {
   readonly skipped: number;
   /** Records that had expired before they were written. */
   readonly expired: number;
+  /** Number of `records` that a later record with the same key has replaced. Absent if there are none. */
+  readonly replaced?: number;
   /** Records of an incremental export that have deleted their key. Absent if there are none. */
   readonly deleted?: number;
   /** Records of DynamoDB for whose key something newer was imported. Absent if there are none. */
@@ -47,8 +49,18 @@ export function printImported(terminal: Terminal, summary: ImportSummary, json: 
   const done = unchanged > 0 ? `imported (${written} written, ${unchanged} unchanged)` : "imported";
   print(terminal, sentence(done, summary));
   if (skipped > 0) {
-    const were = `${recordsWere(skipped)} skipped: the key has another value, or was deleted since an earlier import`;
-    print(terminal, `${were}; --replace writes ${skipped === 1 ? "it" : "them"}`);
+    const why = "the file repeats the key, or the key has another value or was deleted";
+    print(
+      terminal,
+      `${recordsWere(skipped)} skipped: ${why}. With --replace, the file's last record of each key is written`,
+    );
+  }
+  if (summary.replaced) {
+    const cure = "To keep all, repeat --key to combine fields that tell them apart";
+    print(
+      terminal,
+      `${recordsWere(summary.replaced)} replaced, because the file repeats the key. ${cure}`,
+    );
   }
   if (expired > 0) print(terminal, `${recordsWere(expired)} skipped: expired before this import`);
   if (summary.outdated)

@@ -321,6 +321,11 @@ test.each([
   expect(texts).toEqual(['{"id":1}', expect.stringMatching(new RegExp(`^2: .*${why}`))]);
 });
 
+test("a string of an array may have millions of escapes", async () => {
+  const { texts } = await read(`[{"v":"${"\\n".repeat(7e6)}"},{"id":2}]`, {}, 1 << 24);
+  expect(texts[1]).toBe('{"id":2}');
+});
+
 test("a row longer than any value ends the reading", async () => {
   const { texts } = await read(`id,name\n1,${"x".repeat(17 << 20)}\n2,Ben\n`, {}, 1 << 20);
   expect(texts).toEqual([expect.stringMatching(/^2: it is longer than/)]);

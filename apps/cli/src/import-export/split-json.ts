@@ -3,7 +3,9 @@ import { LINE_BYTES_MAX, type Line, TOO_LONG } from "../shared/input/read-lines.
 import { NOT_TEXT } from "./decode-input.ts";
 
 /** A string, a mark, or a word. A string or a word that reaches the end of the text may go on in the next piece. */
-const TOKEN = /"[^"\\]*(?:\\.?[^"\\]*)*"?|[[\]{}:,]|[^ \t\r\n"[\]{}:,]+/gs;
+const TOKEN = /"[^"]*"?|[[\]{}:,]|[^ \t\r\n"[\]{}:,]+/g;
+/** These are hidden from `TOKEN`, because a pattern that knows escapes overflows the stack if a string has millions. */
+const ESCAPED = /\\["\\]/g;
 /** The words that may stand outside a record. Python writes `NaN` and `Infinity`. */
 const VALUE = /^(-?(\d[\d.e+-]*|Infinity)|NaN|true|false|null)$/i;
 
@@ -69,7 +71,8 @@ export async function* splitJson(
   const readTokens = (isLast: boolean): void => {
     // In Latin-1, each byte is one character. So positions in the text count bytes.
     const [from, text] = [readTo, kept.toString("latin1", readTo - keptAt)];
-    for (const { 0: token, index } of text.matchAll(TOKEN)) {
+    for (const { 0: match, index } of text.replace(ESCAPED, "__").matchAll(TOKEN)) {
+      const token = text.slice(index, index + match.length);
       if (!isLast && index + token.length === text.length && !"[]{}".includes(token)) return;
       onToken(token, from + index);
       before = token;

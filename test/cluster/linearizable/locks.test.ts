@@ -95,7 +95,8 @@ test("linearizable keys are listed, exported and imported again, without writing
   expect(await json("bucket", "show", "copy")).toMatchObject({ bucket: { mode: "linearizable" } });
   expect(await json("import", "copy", file)).toMatchObject({ code: 0, unchanged: 1, written: 0 });
   await json("put", "copy", "ada", "2");
-  expect(await json("import", "copy", file)).toMatchObject({ code: 2, skipped: 1 });
+  const { code, stdout } = await cluster.run(["import", "copy", file, "--json"]);
+  expect({ code, ...JSON.parse(stdout) }).toMatchObject({ code: 2, skipped: 1 });
   expect(await json("get", "copy", "ada")).toMatchObject({ values: [2] });
   expect(await json("import", "copy", file, "--replace")).toMatchObject({ code: 0, written: 1 });
   expect(await json("get", "copy", "ada")).toMatchObject({ values: [1] });

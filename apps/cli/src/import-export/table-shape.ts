@@ -61,9 +61,9 @@ const DATA = /^[-+]?\d[\d.,:/ TZ+-]*$|^[^\s@]+@[^\s@]+$/;
 const UNCLEAR_MARK = /^[\s=]*"|[,;\t|\\]"/;
 
 /**
- * Gives each row to `onRow`. A mark within a cell that is not quoted is text, as in `27" wide`. For that the parser must
- * be lenient, and then it also accepts a quoted cell that is closed wrongly, which may have swallowed rows. It leaves
- * the opening mark in such a cell. So a cell with an unclear mark is an error, unless its row quotes it properly.
+ * Gives each row to `onRow`. A mark within a cell that is not quoted is text, as in `27" wide`. For that the parser
+ * must be lenient. Then it also accepts a quoted cell that is closed wrongly and may have swallowed rows, and leaves
+ * the opening mark in it. So a cell with an unclear mark is an error, unless its row quotes it properly.
  */
 export function parserOptions(
   { delimiter, syntax, isSpaced }: Dialect,

@@ -6,15 +6,19 @@ import type { Violation } from "./violation.ts";
 /**
  * An acknowledged put is gone only if a later write covered it. Deletes are not checked here, because a delete leaves
  * nothing that a client could see, and a later put replaces its tombstone without knowing it. `checkResurrections`
- * checks that what they deleted does not come back.
+ * checks that what they deleted does not come back. A put that a lost put had replaced is not reported.
  */
 export function checkLostWrites(history: History, final: FinalState): Violation[] {
   const violations: Violation[] = [];
   for (const key of history.keys) {
     const held = new Set((final.get(key) ?? []).flatMap((replica) => replica.operations ?? []));
     const accounted = accountedFor(history, key, held);
-    for (const write of acknowledged(history, key)) {
-      if (write.kind === "delete" || accounted.has(write.operationId)) continue;
+    const gone = acknowledged(history, key).filter(
+      ({ kind, operationId }) => kind === "put" && !accounted.has(operationId),
+    );
+    const replaced = accountedFor(history, key, new Set(gone.flatMap(({ covers }) => [...covers])));
+    for (const write of gone) {
+      if (replaced.has(write.operationId)) continue;
       violations.push({
         checker: "lost writes",
         key,

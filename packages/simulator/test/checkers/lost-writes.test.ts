@@ -33,6 +33,17 @@ it("a put is not lost if a chain of writes that saw one another replaced it", ()
   expect(checkLostWrites(history, endedWith(["bread"], ["bread"], ["bread"]))).toEqual([]);
 });
 
+it("of a chain of writes that is gone, only the last acknowledged put is lost", () => {
+  const history = historyOf(
+    written("milk", [0, 5]),
+    written("eggs", [6, 9], { covers: ["milk"], outcome: "inDoubt" }),
+    written("tea", [10, 12], { covers: ["eggs"] }),
+    written("jam", [13, 15], { covers: ["tea"], outcome: "inDoubt" }),
+  );
+  const violations = checkLostWrites(history, endedWith([], [], []));
+  expect(violations.map(({ detail }) => detail.slice(0, 7))).toEqual(["put tea"]);
+});
+
 it("a write that was refused covers nothing", () => {
   const history = historyOf(
     written("milk", [0, 5]),

@@ -1,4 +1,5 @@
 // For the command line and the simulator. These names may change in any release.
+export { Operation } from "./attempts/operation.ts";
 export {
   NodeChoice,
   type NodeReply,

@@ -2,17 +2,16 @@ import { list, nameOf } from "../words.ts";
 import type { Experiment, ShownCall } from "../world/experiment.ts";
 
 /** Who answered a call, or why nobody did, in the words of this page. */
-export function whoAnswered(
-  experiment: Experiment,
-  { client, node, kind, key, isStrict, added, told }: ShownCall,
-): string {
+export function whoAnswered(experiment: Experiment, call: ShownCall): string {
+  const { client, node, kind, key, isStrict, isRepeat, added, told } = call;
   if (told === undefined) return "";
   const name = nameOf(client);
   const keepers = experiment.primaries(key).sort();
   if (told.outcome === "ok") {
     if (kind === "commit") return `${node} has led the transaction, and it has committed.`;
     const { acknowledged } = told;
-    const verb = kind === "get" ? "answered" : "wrote it to disk";
+    const stored = isRepeat ? "have it on disk, or what has replaced it" : "wrote it to disk";
+    const verb = kind === "get" ? "answered" : stored;
     const others = acknowledged.filter((id) => !keepers.includes(id));
     const standIn =
       kind === "get"

@@ -16,6 +16,8 @@ export const freePlay: Scene = {
     nodes: 5,
     clients: { alice: "n1", bob: "n3" },
     wMin: 2,
+    // Only the tombstone keeps a repeat from bringing a value back, so it must outlast the game.
+    collection: { graceMs: 365 * 86_400_000 },
   },
   keys: ["note"],
   lines: 3,

@@ -66,11 +66,13 @@ export interface ShownCall {
   readonly added?: string;
   /** Only the machines that keep the key may answer. */
   readonly isStrict: boolean;
+  /** It sends an earlier put again. */
+  readonly isRepeat?: true;
   readonly beganMs: number;
   /** Undefined while there is no answer. */
   endMs?: number;
   told?: Told | ToldValues;
-  /** The id of a put or a delete, once it is answered. */
+  /** The id of a put or a delete. Its repeats have the same one. */
   operation?: string | undefined;
 }
 
@@ -127,7 +129,11 @@ export class Experiment {
   readonly timeline: TimedAct[] = [];
   /** The numbers of the messages that are held back. */
   readonly caught = new Set<number>();
-  readonly #lastPuts = new Map<string, { client: ScenarioClient; call: ShownCall }>();
+  /** The last put of each client, and the answer to its latest call. */
+  readonly #lastPuts = new Map<
+    string,
+    { readonly client: ScenarioClient; readonly call: ShownCall; answer: Promise<Told> }
+  >();
   #elapsedMs = 0;
 
   private constructor(settings: Settings, scenario: Scenario, observed: Observations) {
@@ -256,12 +262,6 @@ export class Experiment {
   keysOn(node: NodeId): string[] {
     const own = this.scenario.stored(node).filter(({ hintFor }) => hintFor.length === 0);
     return own.map(({ key }) => key).sort();
-  }
-
-  /** A sentence of the cluster, with the values that were written in place of their operations. */
-  inWords(sentence: string): string {
-    // biome-ignore lint/plugin: this finds ids, whatever the sentence says
-    return sentence.replace(/[0-9a-f]{32}/g, (id) => `“${this.scenario.valueOf(id) ?? id}”`);
   }
 
   /** The nodes that are to keep a key, in the order of preference. */
@@ -418,15 +418,22 @@ export class Experiment {
     const beganMs = this.#elapsedMs;
     const call: ShownCall = {
       ...{ client: act.client, node, kind, key, value, isStrict, beganMs },
+      ...(act.type === "retry" && { isRepeat: true }),
       ...(act.type === "add" && { added: act.item }),
       ...(act.type === "commit" && { other: { key: act.other, value: act.otherValue } }),
     };
     this.calls.push(call);
-    if (kind === "put" && act.type !== "retry") {
-      this.#lastPuts.set(act.client, { client, call });
+    if (act.type === "retry") {
+      call.operation = last!.call.operation;
+      // As in the SDK, the calls of one write run one after the other.
+      last!.answer = last!.answer.then(() => last!.client.retry(node));
+      call.told = await last!.answer;
+    } else {
+      const answer = this.#ask(client, act);
+      call.operation = client.lastOperation;
+      if (kind === "put") this.#lastPuts.set(act.client, { client, call, answer });
+      call.told = await answer;
     }
-    call.told = await (act.type === "retry" ? last!.client.retry(node) : this.#ask(client, act));
-    call.operation = (act.type === "retry" ? last!.client : client).lastOperation;
     call.endMs = this.elapsedAt(this.scenario.world.time.monotonicMs());
   }
 
@@ -436,17 +443,19 @@ export class Experiment {
   ): Promise<Told | ToldValues> {
     const { key } = act;
     const kind = this.kindOf(key);
+    // A visitor may send any put again, also one that has succeeded.
+    const hasOwnId = true;
     switch (act.type) {
       case "put": {
         const { value, strict, w, isBlind } = act;
         // A linearizable key leaves no choice.
         const isFree = kind !== "linearizable";
-        return client.put(key, value, isFree ? { strict, w, blind: isBlind } : {});
+        return client.put(key, value, isFree ? { strict, w, blind: isBlind, hasOwnId } : {});
       }
       case "getAtLeast":
         return client.get(key, { atLeastSeen: true });
       case "putEach":
-        return client.put(key, act.value, { regions: "each" });
+        return client.put(key, act.value, { regions: "each", hasOwnId });
       case "fenced":
         return client.put(key, act.value, { fence: act.fence });
       case "commit":

@@ -6,6 +6,7 @@ import type { Act } from "./act.ts";
 const JUDGE = { type: "judge" } as const;
 const RETRY: Act = { type: "retry", client: "alice" };
 const secret = put("alice", "note", "secret", { w: 2 });
+const DELETE: Act = { type: "delete", client: "alice", key: "note" };
 const burn = (node: string): Act => ({ type: "burn", node });
 
 test("one burnt disk breaks no promise", async () => {
@@ -14,14 +15,16 @@ test("one burnt disk breaks no promise", async () => {
   expect(visit.verdict).toEqual({ isBroken: false, sentences: [] });
 });
 
-test("the judge says which disks were burnt, and how many the promise covers", async () => {
+test("the judge calls only the last of two writes lost, and says which disks were burnt and how many the promise covers", async () => {
   const visit = await enter("break-it");
   const [a, b, c] = visit.experiment.primaries("note").sort() as [string, string, string];
-  await play(visit, secret, burn(a), burn(b), burn(c), JUDGE);
+  await play(visit, secret);
+  const seconds = (visit.experiment.elapsedMs / 1_000).toFixed(2);
+  await play(visit, put("alice", "note", "second"), burn(a), burn(b), burn(c), JUDGE);
   expect(visit.verdict).toEqual({
     isBroken: true,
     sentences: [
-      "The write of “secret” at 0.00 s is gone, though Alice was told “ok”.",
+      `The write of “second” at ${seconds} s is gone, though Alice was told “ok”.`,
       `You burned the disks of ${a}, ${b} and ${c}. The promise covers the loss of one.`,
     ],
   });
@@ -69,6 +72,52 @@ test("a write that is sent again does not replace what its client has read since
   );
   expect(visit.verdict).toEqual({ isBroken: false, sentences: [] });
   expect(valuesAt(visit.experiment, "n2", "note").sort()).toEqual(["his", "secret"]);
+});
+
+test("a write that is sent again after its delete stays deleted, and the next write replaces the tombstone", async () => {
+  const visit = await enter("break-it");
+  const { experiment } = visit;
+  const read = get("alice", "note", { r: 3 });
+  await play(visit, secret, read, DELETE, RETRY);
+  expect(valuesAt(experiment, "n2", "note")).toEqual([]);
+  await play(visit, put("alice", "note", "next"), JUDGE);
+  expect(experiment.held("n2", "note")[0]!.versions).toMatchObject([{ isDeleted: false }]);
+  expect(visit.verdict).toEqual({ isBroken: false, sentences: [] });
+});
+
+test("a repeat that reaches no machine is in doubt, and the first “ok” still counts", async () => {
+  const visit = await enter("break-it");
+  await play(visit, secret, DELETE, { type: "kill", node: "n1" }, RETRY, JUDGE);
+  expect(visit.experiment.calls.at(-1)!.told).toMatchObject({
+    outcome: "inDoubt",
+    acknowledged: [],
+  });
+  expect(visit.verdict).toEqual({ isBroken: false, sentences: [] });
+});
+
+test("a repeat waits for the first call, and is not refused if that call is in doubt", async () => {
+  const visit = await enter("break-it");
+  await play(visit, { type: "kill", node: "n4" }, get("alice", "note"));
+  await visit.do({ type: "hold", from: "n1", to: "alice" });
+  await visit.do(secret);
+  await visit.do({ type: "move", client: "alice", node: "n4" });
+  await play(visit, RETRY);
+  visit.close();
+  const outcomes = visit.experiment.calls.map(({ told }) => told?.outcome);
+  expect(outcomes).toEqual(["ok", "inDoubt", "inDoubt"]);
+});
+
+test("what the checkers say has the values, the people and the clock of the page", async () => {
+  const visit = await enter("break-it");
+  await play(visit, put("alice", "note", "5 ms of bob"), { type: "kill", node: "n3" });
+  await play(visit, DELETE);
+  const { calls, nodes } = visit.experiment;
+  const [began, ended] = [calls[1]!.beganMs, calls[1]!.endMs!].map((ms) => (ms / 1_000).toFixed(2));
+  for (const node of nodes) if (node !== "n3") await visit.do(burn(node));
+  await play(visit, JUDGE);
+  expect(visit.verdict?.sentences[0]).toBe(
+    `The checkers say: Alice’s write of “5 ms of bob” at 0.00 s is back, though Alice’s delete at ${began} s, acknowledged at ${ended} s, replaced it.`,
+  );
 });
 
 test("whoever goes back and asks the judge has discarded what came later, also in the address", async () => {

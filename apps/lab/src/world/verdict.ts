@@ -14,6 +14,8 @@ type Violation = Awaited<ReturnType<Scenario["settle"]>>[number];
 
 /** The disks that may be lost after two machines have acknowledged a write. */
 const DISKS_COVERED = 1;
+/** The client that reads the keys for the checkers. */
+const JUDGE = "settler";
 const BUG =
   "The store should have kept its promise, so you have found a bug. The address of this page shows it to anybody.";
 
@@ -38,7 +40,7 @@ export function verdictOf(experiment: Experiment, violations: readonly Violation
   const found =
     losses.length > 0
       ? losses
-      : broken.map(({ detail }) => `The checkers say: ${experiment.inWords(detail)}.`);
+      : broken.map(({ detail }) => `The checkers say: ${inWords(experiment, detail)}.`);
   return {
     isBroken: broken.length > 0,
     sentences: [
@@ -56,7 +58,30 @@ function lossInWords({ calls }: Experiment, { checker, detail }: Violation): str
   );
   if (checker !== "lost writes" || call === undefined) return undefined;
   const { value, client, beganMs } = call;
-  return `The write of “${value}” at ${(beganMs / 1_000).toFixed(2)} s is gone, though ${nameOf(client)} was told “ok”.`;
+  return `The write of “${value}” at ${onClock(beganMs)} is gone, though ${nameOf(client)} was told “ok”.`;
+}
+
+/** A sentence of a checker, with the writes, times and people that the page shows. */
+function inWords(experiment: Experiment, detail: string): string {
+  const clients = [...experiment.homes.keys(), JUDGE].join("|");
+  const parts = new RegExp(
+    String.raw`(?:(?:put|delete|value) )?([0-9a-f]{32})(?: of (?:${clients}))?|([\d.]+) ms|\b(?:${clients})\b`,
+    "g",
+  );
+  // biome-ignore lint/plugin: this finds ids, times and names, whatever the sentence says
+  return detail.replace(parts, (name, id?: string, worldMs?: string) => {
+    if (worldMs !== undefined) return onClock(experiment.elapsedAt(Number(worldMs)));
+    if (id === undefined) return name === JUDGE ? "the judge" : nameOf(name);
+    const call = experiment.calls.find(({ operation }) => operation === id);
+    if (call === undefined) return "a value that nobody wrote";
+    const what = call.kind === "delete" ? "delete" : `write of “${call.value}”`;
+    return `${nameOf(call.client)}’s ${what} at ${onClock(call.beganMs)}`;
+  });
+}
+
+/** A moment as the clock of the page shows it. */
+function onClock(elapsedMs: number): string {
+  return `${(elapsedMs / 1_000).toFixed(2)} s`;
 }
 
 /** Whether the visitor has gone beyond the promise, whichever checker has found something. */
@@ -72,10 +97,15 @@ function blameInWords({ timeline, calls }: Experiment): string {
 
 /** Whether a write was never acknowledged, is on no disk, and was not replaced by a later one. */
 function isLostInDoubt(experiment: Experiment, call: ShownCall): boolean {
-  const { kind, key, value, told } = call;
-  if (kind !== "put" || told === undefined || told.outcome === "ok") return false;
-  const later = experiment.calls.slice(experiment.calls.indexOf(call) + 1);
-  if (later.some((each) => each.key === key && each.kind !== "get")) return false;
+  const { kind, key, value, told, operation } = call;
+  if (kind !== "put" || told === undefined) return false;
+  const writes = experiment.calls.filter((each) => each.key === key && each.kind !== "get");
+  const sinceFirst = writes.slice(writes.findIndex((each) => each.operation === operation));
+  const isOpen = sinceFirst.every(
+    (each) => each.operation === operation && each.told?.outcome !== "ok",
+  );
+  // Of a write that was sent several times, the last answer counts.
+  if (!isOpen || call !== writes.at(-1)) return false;
   return !experiment.nodes.some((id) => experiment.hasValue(id, key, value!));
 }
 

@@ -1,3 +1,4 @@
+import { CoterieError } from "@coterie/client/core";
 import { assert } from "@coterie/core";
 import type { CallResult } from "@coterie/peer-session";
 import { type ClientReply, Error_Code, type Receipt } from "@coterie/wire";
@@ -17,6 +18,14 @@ export function outcomeOf(result: CallResult<ClientReply>): CallOutcome {
     default:
       return "failed";
   }
+}
+
+const CODES = { failed: "UNAVAILABLE", inDoubt: "IN_DOUBT", invalid: "INVALID" } as const;
+
+/** The outcome of a call as an error of the SDK. Undefined if the call succeeded. */
+export function errorOf(result: CallResult<ClientReply>): CoterieError | undefined {
+  const outcome = outcomeOf(result);
+  return outcome === "ok" ? undefined : new CoterieError(CODES[outcome], reasonOf(result)!);
 }
 
 export function describe(result: CallResult<ClientReply>): string {

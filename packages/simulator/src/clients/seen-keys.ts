@@ -1,4 +1,4 @@
-import { RepeatedOperations } from "@coterie/versions";
+import { joinContextTokens, RepeatedOperations } from "@coterie/versions";
 
 /** What a client remembers of a key: the last context that it got, and the writes which that context covers. */
 export interface Seen {
@@ -41,6 +41,15 @@ export class SeenKeys {
     if (attemptedAgain) this.#repeated.note(key, operationId, context);
     const operations = new Set([...seen.operations, operationId]);
     this.#keys.set(key, { context: this.#repeated.follow(key, context), operations });
+  }
+
+  /** Adds what the client had seen earlier to what it remembers now. */
+  add(key: string, earlier: Seen): void {
+    const { context, operations } = this.of(key);
+    this.#keys.set(key, {
+      context: joinContextTokens(earlier.context, context),
+      operations: earlier.operations.union(operations),
+    });
   }
 
   /** An operation is sent again. */

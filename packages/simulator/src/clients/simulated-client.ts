@@ -1,13 +1,6 @@
 import { create } from "@bufbuild/protobuf";
-import {
-  below,
-  fraction,
-  fromHex,
-  pick,
-  randomBytes,
-  type SeededRandom,
-  toHex,
-} from "@coterie/core";
+import { Operation } from "@coterie/client/internal";
+import { below, fraction, pick, randomBytes, type SeededRandom, toHex } from "@coterie/core";
 import type { CallResult } from "@coterie/peer-session";
 import type { Bucket } from "@coterie/quorum";
 import {
@@ -25,6 +18,7 @@ import {
   acknowledgementOf,
   bytesOf,
   describe,
+  errorOf,
   outcomeOf,
   reasonOf,
   receiptOf,
@@ -73,6 +67,11 @@ export interface WriteOptions {
   readonly fence?: number;
   /** Makes a single attempt, whatever the answer is. */
   readonly once?: boolean;
+  /**
+   * Writes like a program that passes its own `operationId` to the SDK, so that it can repeat the write at any time.
+   * Whoever replaces such a write names it, and a repeat does not bring it back.
+   */
+  readonly hasOwnId?: boolean;
   /** Sends this write again, under its operation id. */
   readonly retryOf?: WriteRecord;
   /** Gets the record of a new write before it is sent. */
@@ -94,8 +93,11 @@ export class SimulatedClient {
   readonly #options: SimulatedClientOptions;
   readonly #links: ClientLinks;
   readonly #seen = new SeenKeys();
-  /** What this client had seen when it began a write. A repeat must not cover what it has read since. */
-  readonly #basedOn = new WeakMap<WriteRecord, Seen>();
+  /**
+   * The SDK's record of each write, and what this client had seen when it began. A repeat must not cover what the
+   * client has read since.
+   */
+  readonly #begun = new WeakMap<WriteRecord, { operation: Operation; seen: Seen }>();
   #lives = 1;
   readonly #random: SeededRandom;
 
@@ -248,14 +250,18 @@ export class SimulatedClient {
       contextOf = key,
       fence,
       once = false,
+      hasOwnId = false,
       retryOf,
       begun,
     }: WriteOptions,
   ): Promise<WriteRecord> {
     const { world, history, bucket, timeoutMs, nodesMs } = this.#options;
-    const seen =
-      (retryOf && this.#basedOn.get(retryOf)) ?? (blind ? NOTHING_SEEN : this.#seen.of(contextOf));
-    const operationId = retryOf?.operationId ?? toHex(randomBytes(this.#random, 16));
+    const { operation, seen } = (retryOf && this.#begun.get(retryOf)) ?? {
+      operation: new Operation({ random: this.#random, nodesMs: 0 }),
+      seen: blind ? NOTHING_SEEN : this.#seen.of(contextOf),
+    };
+    operation.isIdFromCaller = hasOwnId || retryOf !== undefined;
+    const operationId = operation.id;
     const record: WriteRecord = retryOf ?? {
       kind,
       operationId,
@@ -272,7 +278,7 @@ export class SimulatedClient {
     };
     if (retryOf === undefined) {
       history.addWrite(record);
-      this.#basedOn.set(record, seen);
+      this.#begun.set(record, { operation, seen });
       begun?.(record);
     }
     const common = {
@@ -282,8 +288,8 @@ export class SimulatedClient {
       strict,
       timeoutMs,
       w,
-      operationId: fromHex(operationId)!,
-      begunAtMs: nodesMs(),
+      operationId: operation.bytes,
+      begunAtMs: operation.dateOfCall(nodesMs()),
       ...regionsToWire(record),
     };
     const content = {
@@ -295,21 +301,24 @@ export class SimulatedClient {
       kind === "delete"
         ? { case: "delete", value: { ...common, retry } }
         : { case: "put", value: { ...common, ...content, retry } };
-    let doubt = record.outcome === "inDoubt";
     for (let attempt = 0; ; attempt++) {
-      const retry = attempt > 0 || retryOf !== undefined;
+      const retry = attempt > 0 || operation.isIdFromCaller;
       if (retry) this.#seen.repeated(key, operationId);
       const { result, address } = await this.#call(bodyOf(retry), via);
       const outcome = outcomeOf(result);
-      doubt ||= outcome === "inDoubt";
+      operation.noteEnd(errorOf(result));
       noteReason(record, reasonOf(result));
       record.repeatedMs = world.time.monotonicMs();
       this.#note(record, address, outcome, `${operationId}${describe(result)}`);
-      if (outcome === "ok") this.#onAcknowledged(record, seen, { result, address }, retry);
-      else if (record.outcome !== "ok") {
+      if (outcome === "ok") {
+        const before = this.#seen.of(key);
+        this.#onAcknowledged(record, seen, { result, address }, retry);
+        // The answer to a repeat lacks what the client has seen since the first call.
+        if (retryOf !== undefined) this.#seen.add(key, before);
+      } else if (record.outcome !== "ok") {
         record.endMs = world.time.monotonicMs();
         // Once an attempt is in doubt, a later refusal cannot take it back.
-        record.outcome = doubt ? "inDoubt" : outcome;
+        record.outcome = operation.mayBeDone ? "inDoubt" : outcome;
       }
       if (once || outcome === "invalid" || attempt >= 2) return record;
       const again = record.outcome === "ok" ? ECHO_SHARE : 0.6;

@@ -132,7 +132,10 @@ export class ScenarioClient {
     const options = { ...first, strict, retryOf: record, once: true, via: this.#addressOf(node) };
     const again =
       kind === "put" ? this.simulated.put(key, options) : this.simulated.delete(key, options);
-    return toldOf(await this.#wait(again));
+    const told = toldOf(await this.#wait(again));
+    // The record of an acknowledged write stays ok. The SDK calls a repeat of it that fails "in doubt".
+    const hasFailed = told.outcome === "ok" && told.reason !== undefined;
+    return hasFailed ? toldOf({ ...record, outcome: "inDoubt", receipts: [] }) : told;
   }
 
   async get(key: string, { strict = false, ...others }: Reading = {}): Promise<ToldValues> {

@@ -8,9 +8,9 @@ import type { Experiment } from "../src/world/experiment.ts";
 import { addressOf, enter, play } from "./visitor.ts";
 
 const FIRST_SEED = Number(process.env["PROPERTY_SEED"] ?? 1);
-const GAMES = Number(process.env["FREE_PLAY_GAMES"] ?? 6);
+const GAMES = Number(process.env["FREE_PLAY_GAMES"] ?? 10);
 const SEEDS = Array.from({ length: GAMES }, (_, index) => FIRST_SEED + index);
-const CLICKS = 30;
+const CLICKS = [8, 16, 32];
 /** Times between two clicks. After the short ones, the last call is still under way. */
 const PAUSES_MS = [5, 40, 300, 300, 300, 300, 1_200, 4_000];
 
@@ -56,11 +56,13 @@ async function judgedGame(seed: number): Promise<Visit> {
   const { experiment } = visit;
   const burnable = pick(random, experiment.nodes);
   const faultsInTen = pick(random, [0, 2, 4]);
-  for (let clicks = 0; clicks < CLICKS; clicks++) {
+  for (let left = pick(random, CLICKS); left > 0; left--) {
     const isFault = below(random, 10) < faultsInTen;
     await visit.do(isFault ? fault(random, experiment, burnable) : call(random, experiment));
     await visit.advance(pick(random, PAUSES_MS));
   }
+  // No later delete hides what these repeats bring back.
+  for (const client of experiment.homes.keys()) await play(visit, { type: "retry", client });
   await play(visit, { type: "judge" });
   return visit;
 }

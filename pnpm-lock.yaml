@@ -523,6 +523,9 @@ importers:
       '@coterie/gateway':
         specifier: workspace:*
         version: link:../gateway
+      '@coterie/hash-ring':
+        specifier: workspace:*
+        version: link:../../packages/hash-ring
       '@coterie/lab':
         specifier: workspace:*
         version: link:../lab

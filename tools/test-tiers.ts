@@ -60,7 +60,12 @@ export const SLOW: Readonly<Record<string, readonly string[]>> = {
     "test/unchanged",
   ],
   "apps/storage-node": ["src/open-data"],
-  "apps/cli": ["src/develop/lab-command", "src/develop/simulate/simulate-command", "src/launcher"],
+  "apps/cli": [
+    "src/cluster/status/outages",
+    "src/develop/lab-command",
+    "src/develop/simulate/simulate-command",
+    "src/launcher",
+  ],
   // Every scene played to its end, and pages in a browser.
   "apps/lab": ["src/scenes/answers", "test/other-pages", "test/page", "test/reloads"],
   // Each runs compilers over many files.

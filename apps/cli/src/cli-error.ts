@@ -98,7 +98,7 @@ export class CliError extends Error {
   }
 }
 
-/** Ends `coterie` with the exit code of a program that it has run. Nothing is printed. */
+/** Ends `coterie` with the exit code of a program that it has run, or of a verdict. Nothing more is printed. */
 export class CommandExit extends Error {
   readonly exitCode: number;
 

@@ -1,5 +1,12 @@
+import type { MessageInitShape } from "@bufbuild/protobuf";
 import { GrpcServer, type ServiceImplementation } from "@coterie/transport-grpc";
-import { AdminService } from "@coterie/wire";
+import {
+  AdminService,
+  create,
+  type GetStatusResponse,
+  GetStatusResponseSchema,
+  RingPlacementSchema,
+} from "@coterie/wire";
 import { runHere } from "./run-here.ts";
 
 /**
@@ -11,7 +18,14 @@ export async function askScriptedNode(
   node: Partial<ServiceImplementation<typeof AdminService>>,
   typed?: string,
 ) {
-  const server = new GrpcServer().addService(AdminService, node);
+  const { getStatus } = node;
+  const server = new GrpcServer().addService(AdminService, {
+    ...node,
+    ...(getStatus && {
+      listBuckets: node.listBuckets ?? (async () => ({})),
+      getStatus: async (...call) => withPlacement(await getStatus(...call)),
+    }),
+  });
   await server.bind("127.0.0.1:0");
   try {
     const { code, stdout, stderr } = await runHere(
@@ -28,4 +42,14 @@ export async function askScriptedNode(
   } finally {
     server.stop();
   }
+}
+
+/** Adds the ring that the owners among the nodes would have, if the script has none. */
+function withPlacement(given: MessageInitShape<typeof GetStatusResponseSchema>): GetStatusResponse {
+  const status = create(GetStatusResponseSchema, given);
+  const owners = status.nodes.flatMap(({ id, owner, region, cell }) =>
+    owner ? { id, weight: 1, region, cell } : [],
+  );
+  const placement = status.placement ?? create(RingPlacementSchema, { owners });
+  return { ...status, partitions: status.partitions || 1_024, placement };
 }

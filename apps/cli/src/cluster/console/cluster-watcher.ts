@@ -33,11 +33,12 @@ import { hearsMajority } from "../other-views.ts";
 import { avoidanceInWords, isAvoidedForLong } from "../status/avoided-nodes.ts";
 import { capacityInWords } from "../status/capacity-text.ts";
 import { CONSUMER_COLUMNS, consumerProblem, consumerRow } from "../status/consumer-text.ts";
+import { nextStepsInWords } from "../status/next-steps.ts";
 import { byId, problemsOf } from "../status/node-status.ts";
+import { outagesOf, ringOf } from "../status/outages.ts";
 import { type Ranked, type Ranking, readTop, type Top } from "../status/read-top.ts";
 import { REGION_COLUMNS, regionRow, regionStatus } from "../status/region-status.ts";
 import { survivalInWords } from "../status/survival-text.ts";
-import { nextStepsInWords, outagesInWords } from "../status/verdict.ts";
 import { nameOf } from "./stored-text.ts";
 
 /** This many nodes are asked for their own view. In larger clusters, these speak for all. */
@@ -48,6 +49,8 @@ const VIEW_MS = 2_000;
 const ADVICE_MS = 2 * VIEW_MS;
 /** This many hints of a node are read to learn for whom they are. */
 const HINTS_READ = 20;
+/** An advised command names this many nodes in place of given ones that do not answer. */
+const ADVISED_MAX = 3;
 const REPLICAS = 3;
 const TOP_ENTRIES = 5;
 const CONSUMERS_MAX = 50;
@@ -112,7 +115,8 @@ export class ClusterWatcher {
     const call = { timeoutMs: VIEW_MS, nodeId };
     const isSameCluster = this.#clusterId === toHex(status.clusterId);
     this.#clusterId = toHex(status.clusterId);
-    const [change, placed, repairs, listed, top, surveyed] = await Promise.all([
+    const [placement, change, placed, repairs, listed, top, surveyed] = await Promise.all([
+      ringOf(status, () => new ClusterAdmin(this.reachable).topology()),
       admin.getRingChange({ advice: true }, { ...call, timeoutMs: ADVICE_MS }),
       this.#placed?.epoch === status.epoch && isSameCluster
         ? undefined
@@ -135,9 +139,10 @@ export class ClusterWatcher {
     const ring = change.type === "ok" ? change.response : undefined;
     const consumers = surveyed.type === "ok" ? consumersLook(surveyed.response) : undefined;
     const circumstances = { ring, placed: this.#placed, cutOff };
-    const advice = nextStepsInWords(this.#terminal, this.#options, status, circumstances);
+    const advised = this.#optionsFor(ofMajority.length > 0 ? ofMajority : views);
+    const advice = nextStepsInWords(this.#terminal, advised, status, circumstances);
     if (consumers?.problems[0] !== undefined)
-      advice.push(`See ${commandToPaste(this.#terminal, ["consumer", "list"], this.#options)}`);
+      advice.push(`See ${commandToPaste(this.#terminal, ["consumer", "list"], advised)}`);
     const parts = {
       "ring changes": change,
       "the ring": placed,
@@ -145,8 +150,10 @@ export class ClusterWatcher {
       buckets: listed,
       consumers: surveyed,
     };
+    const buckets = this.#listed?.buckets ?? [];
+    const sides = [...new Set([newest, ...views])].map((view) => view.status.nodes);
     const look: ClusterLook = {
-      outages: outagesInWords(status, this.#listed?.buckets ?? [], cutOff),
+      outages: outagesOf(placement, sides, buckets).map(({ text }) => text),
       advice,
       gaps: Object.entries(parts).flatMap(([part, result]) =>
         result?.type === "failed" ? `There is no news of ${part}: ${result.error.message}` : [],
@@ -167,7 +174,7 @@ export class ClusterWatcher {
       },
       consumers,
       atCapacity: capacityInWords(reports),
-      survival: survivalInWords(status),
+      survival: survivalInWords(status, buckets),
       placements: this.#placed && placementLooks(this.#placed),
     };
     return { look, reports, seenAtMs };
@@ -177,6 +184,19 @@ export class ClusterWatcher {
   get reachable(): ClusterOptions {
     const answering = this.#addresses().filter((address) => this.#nodeAt.has(address));
     return answering.length === 0 ? this.#options : { ...this.#options, cluster: answering.join() };
+  }
+
+  /** The options for advised commands. They name only nodes that have these views, if possible the given ones. */
+  #optionsFor(views: readonly View[]): ClusterOptions {
+    const isGood = (address: string): boolean =>
+      views.some(({ status }) => status.answeredBy === this.#nodeAt.get(address));
+    const given = this.#given.filter(isGood);
+    const good = given.length > 0 ? given : this.#addresses().filter(isGood).slice(0, ADVISED_MAX);
+    // A command needs no flag for the addresses in the environment, and passes over the silent ones.
+    const isImplied = this.#options.cluster === this.#terminal.env["COTERIE_CLUSTER"];
+    return good.length === 0 || (isImplied && given.length > 0)
+      ? this.#options
+      : { ...this.#options, cluster: good.join() };
   }
 
   close(): void {

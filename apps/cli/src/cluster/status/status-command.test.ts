@@ -25,7 +25,8 @@ async function status(
     listBuckets: async () => ({ buckets }),
     ...(ring && { getRingChange: async () => ({ state: ring, ...(advice && { advice }) }) }),
   });
-  expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
+  const namesFailures = / fail\b/.test(stdout.split("\n")[0]!);
+  expect({ code, stderr }).toEqual({ code: namesFailures ? 4 : 0, stderr: "" });
   return stdout;
 }
 
@@ -214,7 +215,11 @@ const hundred = Array.from({ length: 100 }, (_, i) => ({
   degraded: i === 97 ? "its disk is slow" : "",
 }));
 const large = {
-  getStatus: async () => ({ nodes: hundred, partitions: 1_024 }),
+  getStatus: async () => ({
+    nodes: hundred,
+    partitions: 1_024,
+    placement: { owners: hundred.map(({ id, zone }) => ({ id, zone, weight: 1 })) },
+  }),
   getRing: async () => ({ owners: hundred }),
 };
 
@@ -400,13 +405,20 @@ test.each([
   [
     1,
     3,
-    [SLOPPY, { name: "logs", r: 1, w: 1 }],
+    [SLOPPY, { name: "logs", n: 3, r: 1, w: 1 }],
     "Reads and writes of carts fail: 1 of 3 owners answers.",
   ],
-  [2, 3, [SLOPPY, { name: "safe", r: 1, w: 3 }], "Writes of safe fail: 2 of 3 owners answer."],
+  [
+    2,
+    3,
+    [SLOPPY, { name: "safe", n: 3, r: 1, w: 3 }],
+    "Writes of safe fail: 2 of 3 owners answer.",
+  ],
   [1, 1, [SLOPPY], "Reads and writes fail: 1 owner is too few."],
-  [2, 5, [SLOPPY], "Strict and linearizable requests fail for keys that lack a majority."],
-  [1, 3, [LINEARIZABLE], "Strict and linearizable requests fail for keys that lack a majority."],
+  [2, 5, [SLOPPY], "Reads fail for some keys: 2 of 5 owners answer."],
+  [3, 5, [SLOPPY], "Strict reads and writes fail for some keys: 3 of 5 owners answer."],
+  [1, 3, [LINEARIZABLE], "Reads and writes fail: 1 of 3 owners answers."],
+  [1, 1, [], expect.stringMatching(/^node /)],
   [2, 3, [SLOPPY], "1 of 3 nodes needs attention: n3"],
 ])(
   "if %d of %d owners answer, status first says which requests fail: %#",
@@ -415,11 +427,26 @@ test.each([
       id: `n${i + 1}`,
       ...(i < up ? { owner: true, ...lives } : dead),
     }));
-    const margins = [{ partitionsWithoutMajority: owners - up >= 2 ? 1 : 0 }];
-    const { stdout } = await askScriptedNode(["status"], {
-      getStatus: async () => ({ nodes, margins }),
-      listBuckets: async () => ({ buckets }),
-    });
-    expect(stdout.split("\n")[0]).toBe(first);
+    const script = { getStatus: async () => ({ nodes }), listBuckets: async () => ({ buckets }) };
+    const { code, stdout } = await askScriptedNode(["status"], script);
+    expect(stdout.split("\n")[0]).toEqual(first);
+    const requestsFail = / fail/.test(first.toString());
+    const json = await askScriptedNode(["status", "--json"], script);
+    expect([code, json.code]).toEqual(requestsFail ? [4, 4] : [0, 0]);
+    const told = JSON.parse(json.stdout);
+    expect(told.requestsFail).toBe(requestsFail);
+    expect(told.outages[0]?.text).toBe(requestsFail ? first.slice(0, -1) : undefined);
   },
 );
+
+test("status names the buckets that survive no failure", async () => {
+  const { code, stdout } = await askScriptedNode(["status"], {
+    getStatus: async () => ({
+      nodes: ["n1", "n2", "n3"].map((id) => ({ id, owner: true, ...lives })),
+      margins: [{ spareNodes: 1 }],
+    }),
+    listBuckets: async () => ({ buckets: [SLOPPY, { name: "cache", n: 1, r: 1, w: 1 }] }),
+  });
+  expect(code).toBe(0);
+  expect(stdout).toContain("\nKeys of cache have fewer than 3 replicas");
+});

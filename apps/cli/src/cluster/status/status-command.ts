@@ -1,6 +1,7 @@
 import type { Command } from "@commander-js/extra-typings";
 import { epochWarning, nodesInWords, toHex } from "@coterie/core";
-import type { GetRingResponse, GetStatusResponse, NodeStatus } from "@coterie/wire";
+import type { Bucket, GetRingResponse, GetStatusResponse, NodeStatus } from "@coterie/wire";
+import { CommandExit, ExitCode } from "../../cli-error.ts";
 import { ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
 import { addClusterOptions, type ClusterOptions } from "../../shared/connection/cluster-options.ts";
 import { commandToPaste } from "../../shared/connection/command-to-paste.ts";
@@ -13,11 +14,12 @@ import { linkingInWords, upgradeAdvice } from "../upgrade-text.ts";
 import { avoidanceInWords, avoidanceOf } from "./avoided-nodes.ts";
 import { capacityInWords } from "./capacity-text.ts";
 import { consumerProblem } from "./consumer-text.ts";
+import { type Circumstances, nextStepsInWords } from "./next-steps.ts";
 import { hasAnswered } from "./node-silence.ts";
 import { byId, headline, nodeSummary, nodeTable } from "./node-status.ts";
+import { type Outage, outagesOf, ringOf } from "./outages.ts";
 import { REGION_COLUMNS, type RegionStatus, regionRow, regionStatus } from "./region-status.ts";
 import { cellStatus, survivalInWords } from "./survival-text.ts";
-import { type Circumstances, nextStepsInWords, outagesInWords } from "./verdict.ts";
 
 /** More nodes get a summary in place of a row for each. */
 const LISTED_MAX = 12;
@@ -27,36 +29,47 @@ const TIMEOUT_MS = 9_000;
 export function define(command: Command, terminal: Terminal): void {
   const own = command.option("--all", `list every node, also if there are more than ${LISTED_MAX}`);
   addClusterOptions(own, TIMEOUT_MS).action(async (options) => {
-    const { response, ring, placed, cutOff, asked, minority } = await look(options);
-    const { nodes } = response;
-    const cluster = new ClusterAdmin(asked, "quick");
-    const hasRegions = nodes.some(({ region }) => region);
-    const asking = hasRegions || !options.json ? cluster.ask("listBuckets", {}) : undefined;
-    // Without the buckets, the table of regions would understate what a loss costs.
-    const listed = await (hasRegions ? asking : asking && ifAnswered(asking));
-    const regions = regionStatus(nodes, listed?.buckets);
-    if (options.json) return printJson(terminal, statusToJson(response, regions, cutOff));
-    nodes.sort(byId);
-    for (const outage of outagesInWords(response, listed?.buckets ?? [], cutOff))
-      print(terminal, colors(terminal).red(`${outage}.`));
-    for (const line of [headline(terminal, nodes), ...silentZones(nodes, placed?.owners)])
-      if (line !== undefined) print(terminal, line);
-    const capacity = capacityInWords(nodes);
-    if (capacity !== undefined) print(terminal, colors(terminal).yellow(capacity));
-    printStatus(terminal, options, response, regions, { ring, placed, cutOff });
-    if (minority !== undefined) print(terminal, colors(terminal).yellow(minorityInWords(minority)));
-    const surveyed = await ifAnswered(cluster.ask("listConsumers", { recent: true }));
-    const [problem, ...more] =
-      surveyed?.consumers.flatMap((each) => consumerProblem(each) ?? []) ?? [];
-    if (problem === undefined) return;
-    const see = commandToPaste(terminal, ["consumer", "list"], options);
-    print(terminal, colors(terminal).yellow(problem));
-    print(terminal, `See ${more.length > 0 ? `this and ${more.length} more with ` : ""}${see}`);
+    const seen = await look(options);
+    const { response, views, cutOff } = seen;
+    const cluster = new ClusterAdmin(seen.asked, "quick");
+    const [{ buckets }, placement] = await Promise.all([
+      cluster.ask("listBuckets", {}),
+      ringOf(response, () => cluster.topology()),
+    ]);
+    const outages = outagesOf(placement, views, buckets);
+    const regions = regionStatus(response.nodes, buckets);
+    if (options.json) printJson(terminal, statusToJson(response, outages, regions, cutOff));
+    else {
+      // A command that goes to a node of the minority would fail.
+      const advised = seen.minority ? { ...options, cluster: seen.asked.cluster } : options;
+      for (const { text } of outages) print(terminal, colors(terminal).red(`${text}.`));
+      printStatus(terminal, advised, response, regions, { ...seen, buckets });
+      if (seen.minority) print(terminal, colors(terminal).yellow(minorityInWords(seen.minority)));
+      await printConsumerProblem(terminal, advised, cluster);
+    }
+    if (outages.length > 0) throw new CommandExit(ExitCode.failed);
   });
+}
+
+async function printConsumerProblem(
+  terminal: Terminal,
+  options: ClusterOptions,
+  cluster: ClusterAdmin,
+): Promise<void> {
+  const surveyed = await ifAnswered(cluster.ask("listConsumers", { recent: true }));
+  const [problem, ...more] =
+    surveyed?.consumers.flatMap((each) => consumerProblem(each) ?? []) ?? [];
+  if (problem === undefined) return;
+  const see = commandToPaste(terminal, ["consumer", "list"], options);
+  print(terminal, colors(terminal).yellow(problem));
+  print(terminal, `See ${more.length > 0 ? `this and ${more.length} more with ` : ""}${see}`);
 }
 
 export const help = (program: string): string => `
 What is wrong comes first. With more than ${LISTED_MAX} nodes, those with the same trouble share a line, and healthy ones are counted.
+
+If requests fail, the first lines say which and why, and the exit code is 4. A node that is down or recovering does not
+change the exit code while the others serve all requests.
 
 "Compared" is the time since all data of a node was last known to equal that of the other replicas in its region.
 Linearizable keys count with all their replicas, wherever these are.
@@ -97,16 +110,23 @@ async function look(options: ClusterOptions) {
   const cutOff = response.nodes
     .filter(({ id, owner, uptimeMs }) => owner && uptimeMs === 0 && running.includes(id))
     .map(({ id }) => id);
-  return { response, ring, placed, cutOff, asked, minority: better && first[0] };
+  const views = [...new Set([response, first[0], ...others.map(({ status }) => status)])].map(
+    ({ nodes }) => nodes,
+  );
+  return { response, views, ring, placed, cutOff, asked, minority: better && first[0] };
 }
 
 function statusToJson(
   response: GetStatusResponse,
+  outages: readonly Outage[],
   regions: readonly RegionStatus[],
   cutOff: readonly string[],
 ) {
   const { clusterId, epoch, partitions, answeredBy, nodes, featureLevel } = response;
   return {
+    /** If true, `outages` says which, and the exit code is 4. */
+    requestsFail: outages.length > 0,
+    outages,
     nodes: nodes.map((node) => ({
       id: node.id,
       address: node.address,
@@ -201,10 +221,18 @@ function printStatus(
   options: ClusterOptions & { readonly all?: boolean },
   response: GetStatusResponse,
   regions: readonly RegionStatus[],
-  circumstances: Circumstances,
+  circumstances: Circumstances & { readonly buckets: readonly Bucket[] },
 ): void {
   const { dim, yellow } = colors(terminal);
   const { clusterId, epoch, partitions, answeredBy, nodes } = response;
+  nodes.sort(byId);
+  for (const line of [
+    headline(terminal, nodes),
+    ...silentZones(nodes, circumstances.placed?.owners),
+  ])
+    if (line !== undefined) print(terminal, line);
+  const capacity = capacityInWords(nodes);
+  if (capacity !== undefined) print(terminal, yellow(capacity));
   const isListed = options.all || nodes.length <= LISTED_MAX;
   print(terminal, isListed ? nodeTable(terminal, nodes) : nodeSummary(nodes));
   for (const node of nodes) {
@@ -214,7 +242,7 @@ function printStatus(
   if (regions.length > 0)
     print(terminal, `\n${table(terminal, REGION_COLUMNS, regions.map(regionRow))}`);
   if (nodes.filter(({ owner }) => owner).length > 1)
-    for (const line of survivalInWords(response)) print(terminal, line);
+    for (const line of survivalInWords(response, circumstances.buckets)) print(terminal, line);
   for (const line of nextStepsInWords(terminal, options, response, circumstances))
     print(terminal, line);
   const upgrade = upgradeAdvice(response, (...words) => commandToPaste(terminal, words, options));

@@ -1,6 +1,6 @@
 // The cells of a cluster, and the failures that it can survive, for `coterie status` and the console.
 import { nodesInWords } from "@coterie/core";
-import type { FailureMargin, GetStatusResponse, NodeStatus } from "@coterie/wire";
+import type { Bucket, FailureMargin, GetStatusResponse, NodeStatus } from "@coterie/wire";
 import { countToText, quantityToText } from "../../shared/output/table.ts";
 import { hasAnswered } from "./node-silence.ts";
 import { byId } from "./node-status.ts";
@@ -34,7 +34,10 @@ export function cellStatus(nodes: readonly NodeStatus[]): CellStatus[] {
 }
 
 /** One sentence for the cells, if there are any, and those about majorities. */
-export function survivalInWords({ nodes, margins, partitions }: GetStatusResponse): string[] {
+export function survivalInWords(
+  { nodes, margins, partitions }: GetStatusResponse,
+  buckets: readonly Bucket[],
+): string[] {
   const cells = cellStatus(nodes);
   const regionsBySentence = new Map<string, string[]>();
   for (const margin of margins) {
@@ -47,6 +50,12 @@ export function survivalInWords({ nodes, margins, partitions }: GetStatusRespons
     const names = regions.map((name) => (name === "all" ? 'buckets with the home "all"' : name));
     return names[0] === "" ? sentence : `In ${names.join(", ")}: ${sentence}`;
   });
+  // The margins leave these buckets out.
+  const fragile = buckets.filter(({ n }) => n < 3).map(({ name }) => name);
+  if (fragile.length > 0 && margins.some(({ spareNodes }) => spareNodes > 0))
+    sentences.push(
+      `Keys of ${nodesInWords(fragile)} have fewer than 3 replicas, and lose their majority if one of these fails.`,
+    );
   return cells.length === 0 ? sentences : [cellsInWords(cells), ...sentences];
 }
 

@@ -15,7 +15,7 @@ import {
   type UnaryClient,
   type UnaryResult,
 } from "@coterie/transport-grpc/client";
-import type { AdminService, KvService } from "@coterie/wire";
+import type { AdminService, GetTopologyResponse, KvService } from "@coterie/wire";
 import { CliError } from "../../cli-error.ts";
 import { askCluster } from "./ask-cluster.ts";
 import { clusterAddresses } from "./cluster-address.ts";
@@ -85,6 +85,22 @@ export class ClusterAdmin {
   /** Asks one node something about the cluster. */
   ask<M extends Method>(method: M, request: RequestOf<M>): Promise<ResponseOf<M>> {
     return this.send("read", callOf(method, request));
+  }
+
+  /** Asks one node for the ring as clients see it. */
+  async topology(): Promise<GetTopologyResponse> {
+    return askCluster({
+      addresses: await this.chooseFirst(),
+      endMs: this.#endMs!,
+      kind: "read",
+      monotonicMs: () => performance.now(),
+      call: (address, timeoutMs) => {
+        const client = this.openForData(address);
+        return client
+          .getTopology({ knowsCells: true }, { timeoutMs })
+          .finally(() => client.close());
+      },
+    });
   }
 
   /** Sends an order or a definition that may be repeated. If there is no answer, it is in doubt. */

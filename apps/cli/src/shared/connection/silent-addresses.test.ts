@@ -16,6 +16,7 @@ const server = new GrpcServer().addService(AdminService, {
   getRingChange: async () => ({}),
   getStatus: async () => ({
     answeredBy: "n33",
+    placement: {},
     nodes: addresses.map((address, i) => ({ id: `n${i}`, address, uptimeMs: i < 33 ? 0 : 1 })),
   }),
 });

@@ -32,6 +32,9 @@ function marginOf(ring: RingView, ns: readonly number[], nodes: readonly NodeSta
   const answering = nodes.filter(({ uptimeMs, diskSilent }) => uptimeMs > 0 && !diskSilent);
   // A node that recovers cannot stand in for another one yet.
   const isWhole = new Map(answering.map((node) => [node.id, node.recoveringPartitions === 0]));
+  const lacking = new Map(
+    answering.map((node) => [node.id, new Set(node.recoveringPartitionList)]),
+  );
   const owners = new Map([...ring.record.next, ...ring.record.owners].map((o) => [o.id, o]));
   const namesOf = (ids: readonly NodeId[], field: "zone" | "cell"): string[] =>
     ids.map((id) => `${owners.get(id)!.region} ${owners.get(id)![field]}`);
@@ -44,7 +47,8 @@ function marginOf(ring: RingView, ns: readonly number[], nodes: readonly NodeSta
         const majority = Math.floor(group.length / 2) + 1;
         const whole = group.filter((id) => isWhole.get(id));
         const spare = whole.length - majority;
-        if (group.filter((id) => isWhole.has(id)).length < majority) lost.add(partition);
+        const counted = group.filter((id) => lacking.get(id)?.has(partition) === false);
+        if (counted.length < majority) lost.add(partition);
         else if (spare <= 0) for (const id of whole) critical.add(id);
         spareNodes = Math.min(spareNodes, Math.max(0, spare));
         const zones = namesOf(whole, "zone");

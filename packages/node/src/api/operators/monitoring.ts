@@ -17,7 +17,7 @@ import type { Handoff } from "../../upkeep/hints/handoff.ts";
 import type { ReplicaComparison } from "../../upkeep/repair/replica-comparison.ts";
 import type { RingChangeReporter } from "../../upkeep/ring-changes/ring-change-reporter.ts";
 import { storedIn } from "./node-reporter.ts";
-import { recoveringCount } from "./recovering-count.ts";
+import { shownAsRecovering } from "./shown-as-recovering.ts";
 
 /** What is wrong with a degraded node. A disk that is only slow counts as `slow`. */
 type Trouble = "disk" | "clock" | "slow";
@@ -204,7 +204,7 @@ export class Monitoring {
       indexEntries: ofFields.reduce((total, { entries }) => total + entries, 0),
       indexBytes: ofFields.reduce((total, { bytes }) => total + bytes, 0),
       indexBuiltShare: indexes.reduce((least, { builtShare }) => Math.min(least, builtShare), 1),
-      recoveringPartitions: recoveringCount(this.#parts, shards),
+      recoveringPartitions: shownAsRecovering(this.#parts, shards).length,
       suspectRows: sum(({ suspectRows }) => suspectRows),
       damageFound: sum(({ damageFound }) => damageFound),
       scrubAgeMs: Math.max(...shards.map(({ scrubAgeMs = 0 }) => scrubAgeMs)),

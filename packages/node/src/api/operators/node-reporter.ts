@@ -13,12 +13,12 @@ import type { CollectionLeader } from "../../upkeep/collection/collection-leader
 import type { ReplicaComparison } from "../../upkeep/repair/replica-comparison.ts";
 import type { ReplicaRecovery } from "../../upkeep/repair/replica-recovery.ts";
 import { VERSION } from "../../version.ts";
-import { type RecoveringCountParts, recoveringCount } from "./recovering-count.ts";
+import { type ShownAsRecoveringParts, shownAsRecovering } from "./shown-as-recovering.ts";
 
 /** What a node reports about itself to operators. `NodeStatus` has the same fields. */
 type NodeStatusFacts = Exclude<MessageInitShape<typeof NodeReportSchema>, NodeReport>;
 
-export interface NodeReporterParts extends RecoveringCountParts {
+export interface NodeReporterParts extends ShownAsRecoveringParts {
   readonly store: Pick<NodeStore, "stats" | "lastStats">;
   readonly membership: Pick<Membership, "localHealth">;
   /** What is wrong with the node at present, as phrases. Undefined entries are skipped. */
@@ -71,10 +71,12 @@ export class NodeReporter {
     ];
     const sum = (figure: (shard: (typeof shards)[number]) => number): number =>
       shards.reduce((total, shard) => total + figure(shard), 0);
+    const recovering = shownAsRecovering(this.#parts, shards);
     return {
       version: VERSION,
       uptimeMs: Math.round(clock.monotonicMs() - this.#startedMs),
-      recoveringPartitions: recoveringCount(this.#parts, shards),
+      recoveringPartitions: recovering.length,
+      recoveringPartitionList: recovering,
       recoveryWaitsFor: recovery.waitsFor,
       recoveryStuck: recovery.isStuck,
       ...storedIn(shards),

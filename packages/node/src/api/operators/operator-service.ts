@@ -178,7 +178,8 @@ export class OperatorService {
     const { cluster, self, buckets, defaultN } = this.#parts;
     const refusal = this.#parts.readiness.ringRefusal;
     if (refusal !== undefined) return refusal;
-    const { epoch, partitions } = cluster.ring.record;
+    const { ring } = cluster;
+    const { epoch, partitions, owners, next, phase } = ring.record;
     const nodes = await Promise.all(this.#nodeIds().map((id) => this.#statusOf(id)));
     const advice = this.#cellAdvice();
     return create(GetStatusResponseSchema, {
@@ -190,7 +191,8 @@ export class OperatorService {
       followers: this.#parts.followers.list().filter(({ hasEnded }) => !hasEnded),
       couldRegroup: advice.length > 0 && couldRegroup(cluster.ring.record, defaultN),
       advice,
-      margins: failureMargins(cluster.ring, nodes, defaultN, replicationFactorsOf(buckets.list())),
+      margins: failureMargins(ring, nodes, defaultN, replicationFactorsOf(buckets.list())),
+      placement: { owners: [...owners], next: [...next], switched: phase === "switched" },
       nodes,
       ...this.upgrades.report(nodes),
     });

@@ -1,22 +1,19 @@
-// What fails in a cluster, and what to do about it. `coterie status` and the console say both in the same words.
+// What to do about the troubles of a cluster. `coterie status` and the console say it in the same words.
 import { nodesInWords } from "@coterie/core";
-import {
-  type Bucket,
-  BucketMode,
-  type GetRingChangeResponse,
-  type GetRingResponse,
-  type GetStatusResponse,
-  type RingChangeState,
+import type {
+  GetRingChangeResponse,
+  GetRingResponse,
+  GetStatusResponse,
+  RingChangeState,
 } from "@coterie/wire";
 import type { ClusterOptions } from "../../shared/connection/cluster-options.ts";
 import { commandToPaste } from "../../shared/connection/command-to-paste.ts";
-import { quantityToText } from "../../shared/output/table.ts";
 import type { Terminal } from "../../shared/output/terminal.ts";
 import { disagreementInWords } from "../other-views.ts";
 import { adviceInWords } from "../ring/advice.ts";
 import { emptyVolumeFor, isPod } from "../ring/pods.ts";
 import { stateInWords } from "../ring/state-text.ts";
-import { GONE, hasAnswered } from "./node-silence.ts";
+import { GONE } from "./node-silence.ts";
 import { regionStatus } from "./region-status.ts";
 
 /** What the advice depends on, besides the nodes. */
@@ -25,51 +22,6 @@ export interface Circumstances {
   readonly placed: GetRingResponse | undefined;
   /** The owners that run, and that the answering node does not hear. */
   readonly cutOff: readonly string[];
-}
-
-/** Stands for the buckets if the user sees none. */
-const USUAL_BUCKET = { name: "", r: 2, w: 2 };
-
-/**
- * Says which requests fail now, the worst first. A sloppy request takes any owners of its region, so it fails only if
- * fewer answer than its R or W. Owners that are `cutOff` count as answering, because they may serve their own side.
- */
-export function outagesInWords(
-  { nodes, margins }: GetStatusResponse,
-  buckets: readonly Bucket[],
-  cutOff: readonly string[],
-): string[] {
-  const sloppy = buckets.filter(({ mode }) => mode !== BucketMode.LINEARIZABLE);
-  const regions = Map.groupBy(
-    nodes.filter(({ owner }) => owner),
-    ({ region }) => region,
-  );
-  const outages = [...regions].flatMap(([region, owners]) => {
-    const answering = owners.filter((node) => hasAnswered(node) || cutOff.includes(node.id)).length;
-    // A region that is only cut off goes on serving its own clients.
-    if (answering === 0 && regions.size > 1)
-      return `Region ${region} does not answer: requests that wait for it fail`;
-    const isWhole = answering === owners.length;
-    const quorums = buckets.length > 0 || isWhole ? sloppy : [USUAL_BUCKET];
-    const failing = Map.groupBy(quorums, ({ r, w }) => {
-      if (r > answering) return w > answering ? "Reads and writes" : "Reads";
-      return w > answering ? "Writes" : undefined;
-    });
-    const where = regions.size > 1 ? ` in region ${region}` : "";
-    const why = isWhole
-      ? `${quantityToText(answering, "owner is", "owners are")} too few`
-      : `${answering} of ${owners.length} owners ${answering === 1 ? "answers" : "answer"}`;
-    return (["Reads and writes", "Writes", "Reads"] as const).flatMap((what) => {
-      const names = failing.get(what)?.map(({ name }) => name);
-      if (names === undefined) return [];
-      const which = names.length === quorums.length ? "" : ` of ${nodesInWords(names)}`;
-      return `${what}${which} fail${where}: ${why}`;
-    });
-  });
-  const lacksMajority = margins.some((margin) => margin.partitionsWithoutMajority > 0);
-  return outages.length === 0 && lacksMajority
-    ? ["Strict and linearizable requests fail for keys that lack a majority"]
-    : outages;
 }
 
 /**

@@ -82,7 +82,7 @@ test("the console says what fails and what to do, and shows the replica that has
   skip,
 }) =>
   visit(
-    ["console", "--cluster", cluster.addresses],
+    ["console", "--cluster", cluster.node("n3").address],
     skip,
     async (page) => {
       {
@@ -106,6 +106,8 @@ test("the console says what fails and what to do, and shows the replica that has
         const advice = await region(page, "What to do").textContent();
         expect(advice).toMatch(/^Start n3 again.*\nNext: coterie ring replace n3 NEW/s);
         expect(await run("status")).toContain(advice!.replace(/ --cluster .*/, ""));
+        const addresses = /--cluster (.*)/.exec(advice!)![1]!.split(",");
+        expect(addresses.sort()).toEqual(["n1", "n2"].map((id) => cluster.node(id).address).sort());
       });
 
       // Node n1 takes the writes, and so keeps their hints. Without n1, nothing brings them to n3.
@@ -116,10 +118,12 @@ test("the console says what fails and what to do, and shows the replica that has
       await run(`put names k 2 ${at}`);
       await cluster.kill("n1");
       await headline(page, "Reads and writes fail: 1 of 3 owners answers");
-      expect(await run("status")).toMatch(/^Reads and writes fail: 1 of 3 owners answers\.\n/);
-      // A read that still tries when n3 is back would repair its key. So this is another one.
+      expect(await cluster.run(["status"])).toMatchObject({
+        code: 4,
+        stdout: expect.stringMatching(/^Reads and writes fail: 1 of 3 owners answers\.\n/),
+      });
       await open(page, "bucket=carts&key=other");
-      await shows(region(page, "Value"), "A read of this key fails");
+      await shows(region(page, "Value"), "to rule out a newer write");
       expect(await region(page, "Replica n2").locator("pre").textContent()).toBe("3");
 
       await page.getByRole("link", { name: "Overview" }).click();

@@ -3,9 +3,10 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { counter } from "@coterie/client";
 import type { ClusterLook, Sample } from "@coterie/lab/console";
+import { adminClient } from "@coterie/transport-grpc/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { CoterieProcess } from "../../support/coterie-process.ts";
-import { eventually } from "../../support/eventually.ts";
+import { eventually, PATIENCE_MS } from "../../support/eventually.ts";
 import { RealCluster } from "../../support/real-cluster.ts";
 import { visit } from "../../support/visit.ts";
 
@@ -102,6 +103,8 @@ test("a visitor browses every kind of data, and sees a restart also after a relo
     for (const bucket of ["likes", "names"]) {
       await press("Data", bucket, "k");
       expect(await value.locator("pre").textContent()).toBe("7");
+      const [saved] = await Promise.all([page.waitForEvent("download"), press("Download")]);
+      expect(readFileSync(await saved.path(), "utf8")).toBe("7");
     }
     await press("Data", "names", "List groups", "g", "inner");
     expect(await value.locator("pre").textContent()).toBe("8");
@@ -223,6 +226,42 @@ test("each place has an address without the secret, and a list keeps focus and s
     const stranger = await page.context().browser()!.newPage();
     await stranger.goto(ofKey);
     await stranger.getByText("Open the address that the command has printed last.").waitFor();
+  }));
+
+test("the first field finds keys, long ones are shown whole, and open pages make no requests", ({
+  skip,
+}) =>
+  visit(["console", "--cluster", cluster.addresses], skip, async (page) => {
+    const [first, second] = ["1", "2"].map((end) => `${"long".repeat(30)}${end}`);
+    await run(`put carts ${first} milk`);
+    await page.getByRole("link", { name: "carts", exact: true }).click();
+    await page.getByRole("textbox").first().fill("long");
+    await page.keyboard.press("Enter");
+    const names = page.locator('[aria-busy="false"] td.name a');
+    await eventually(async () => expect(await names.allTextContents()).toEqual([first]));
+    await run(`put carts ${second} tea`);
+    await page.getByRole("button", { name: "Refresh" }).click();
+    await eventually(async () => expect(await names.allTextContents()).toEqual([first, second]));
+    expect(await names.last().evaluate((link) => link.scrollWidth - link.clientWidth)).toBe(0);
+
+    const requests = async (): Promise<number> => {
+      const admin = adminClient(cluster.addresses);
+      const answer = await admin
+        .getStatus({}, { timeoutMs: PATIENCE_MS })
+        .finally(() => admin.close());
+      if (answer.type === "failed") throw new Error(answer.error.message);
+      return answer.response.nodes[0]!.requests!.reads.reduce((sum, count) => sum + count);
+    };
+    const before = await requests();
+    const [ofKey] = await Promise.all([
+      page.context().waitForEvent("page"),
+      names.first().click({ modifiers: ["ControlOrMeta"] }),
+    ]);
+    for (let looks = 0; looks < 3; looks++) await ofKey.waitForResponse(/key\.json/);
+    expect(await ofKey.getByRole("region", { name: "Value" }).locator("pre").textContent()).toBe(
+      "milk",
+    );
+    expect(await requests()).toBe(before);
   }));
 
 test("a user reads only what the permissions allow, and is told which one is missing", async () => {

@@ -1,6 +1,6 @@
-// What the page shows is current, or says that it is not. So all that it fetches again and again goes through here.
+// What the page shows is current, or says that it is not. So all that it fetches goes through here.
 import { keepPreviousData, useQuery } from "@tanstack/preact-query";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { ask, Forbidden } from "./ask.ts";
 
 /** An answer is old after this time. A round that waits for frozen nodes takes less. */
@@ -18,6 +18,8 @@ export interface Answer<T> {
   readonly failure: string | undefined;
   /** The value still belongs to the path before this one. */
   readonly isPrevious: boolean;
+  /** Asks again. Only set if that does not happen by itself. */
+  readonly refresh: (() => void) | undefined;
 }
 
 interface Asking<T> {
@@ -25,30 +27,27 @@ interface Asking<T> {
   readonly request?: (signal: AbortSignal) => Promise<T>;
   /** How old a value is when it comes. */
   readonly ageOf?: (value: T) => number;
-  /** The pause after a request that took this long. */
-  readonly pauseMs?: (tookMs: number) => number;
+  /** The pause between requests. False: only the visitor asks again, because the nodes count it as a client's request. */
+  readonly pauseMs?: number | false;
   /** Goes on while the browser hides the page. */
   readonly inBackground?: boolean;
 }
 
 /** Asks for `path` again and again, also after a failure. Without a path, it asks nothing. */
 export function useAnswer<T>(path: string | undefined, asking: Asking<T> = {}): Answer<T> {
-  const { request = (signal) => ask<T>(path!, signal), ageOf, pauseMs, inBackground } = asking;
-  const tookMs = useRef(0);
+  const { request = (signal) => ask<T>(path!, signal), ageOf, inBackground } = asking;
+  const { pauseMs = PAUSE_MS } = asking;
+  const repeats = pauseMs !== false;
   const query = useQuery({
     queryKey: [path],
     enabled: path !== undefined,
     queryFn: async ({ signal }) => {
-      const begunMs = performance.now();
-      const value = await request(signal).finally(() => {
-        tookMs.current = performance.now() - begunMs;
-      });
+      const value = await request(signal);
       return { value, atMs: Date.now() - (ageOf?.(value) ?? 0) };
     },
     refetchInterval: ({ state }) =>
-      state.error instanceof Forbidden
-        ? FORBIDDEN_PAUSE_MS
-        : (pauseMs?.(tookMs.current) ?? PAUSE_MS),
+      repeats && state.error instanceof Forbidden ? FORBIDDEN_PAUSE_MS : pauseMs,
+    refetchOnWindowFocus: repeats,
     refetchIntervalInBackground: inBackground ?? false,
     placeholderData: keepPreviousData,
     // The command runs on this machine, so it answers also if the browser is offline.
@@ -58,9 +57,11 @@ export function useAnswer<T>(path: string | undefined, asking: Asking<T> = {}): 
   });
   const { value, atMs = 0 } = query.data ?? {};
   const isPrevious = query.isPlaceholderData;
-  const isOld = useIsPast(value === undefined || isPrevious ? undefined : atMs + CURRENT_MS);
+  const mayAge = repeats && value !== undefined && !isPrevious;
+  const isOld = useIsPast(mayAge ? atMs + CURRENT_MS : undefined);
   const failure = query.error?.message ?? (isOld ? "No newer answer has come." : undefined);
-  return { value, atMs, failure, isPrevious };
+  const refresh = repeats ? undefined : () => void query.refetch();
+  return { value, atMs, failure, isPrevious, refresh };
 }
 
 /** Draws the component again at that time. */

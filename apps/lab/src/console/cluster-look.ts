@@ -109,7 +109,7 @@ export interface ChangeLook {
 export interface KeyLook {
   readonly partition: number;
   readonly replicas: readonly ReplicaLook[];
-  /** A string says why a read fails. */
+  /** A string says why it is not known. */
   readonly value: ValueLook | string;
 }
 
@@ -248,9 +248,9 @@ export interface ValueLook {
   readonly siblings: readonly SiblingLook[];
   /** Only of a linearizable key. */
   readonly version?: number | undefined;
-  /** Set if the key was not read, and this replica has given the value. */
+  /** The replica that has given the value. Only set if others are behind. */
   readonly replica?: string;
-  /** The read may have missed an acknowledged write. */
+  /** An acknowledged write may be missing. */
   readonly isUnsure?: boolean;
 }
 
@@ -262,8 +262,8 @@ export interface ValueText {
 }
 
 export interface SiblingLook extends ValueText {
-  /** Only if all its bytes can be downloaded. */
-  readonly digest?: string;
+  /** Names it for a download. */
+  readonly digest: string;
   readonly bytes: number;
   readonly writtenAtMs: number;
   readonly expiresAtMs: number | undefined;

@@ -52,7 +52,7 @@ export function useCluster(): Answer<ClusterAnswer> {
   return useAnswer("cluster.json", {
     request: () => cluster.see(),
     ageOf: ({ ageMs }) => ageMs,
-    pauseMs: () => PAUSE_MS,
+    pauseMs: PAUSE_MS,
     // The title of a hidden tab shows the headline.
     inBackground: true,
   });

@@ -46,7 +46,17 @@ export function Card({ title, aside, answer, isOld = false, children }: CardProp
     >
       <div class="bar">
         <h2>{title}</h2>
-        <span class="hint">{[aside, age].filter(Boolean).join(" · ")}</span>
+        <span class="hint">
+          {[aside, age].filter(Boolean).join(" · ")}
+          {answer?.refresh && (
+            <>
+              {" · "}
+              <button type="button" class="to" onClick={answer.refresh}>
+                Refresh
+              </button>
+            </>
+          )}
+        </span>
       </div>
       {answer && <Failure answer={answer} />}
       {children}

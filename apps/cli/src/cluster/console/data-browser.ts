@@ -2,18 +2,20 @@ import { createHash } from "node:crypto";
 import type { LiveGroup, RawBucket, RawEntry, RawRead, RawValue } from "@coterie/client";
 import { toHex } from "@coterie/core";
 import type { KeyLook, KeyPage, KeyRow, ReplicaLook, ValueLook } from "@coterie/lab/console";
-import { Encoding, type ReplicaView } from "@coterie/wire";
+import { BucketMode, Encoding, type ReplicaView } from "@coterie/wire";
 import { CliError } from "../../cli-error.ts";
 import { ClusterAdmin } from "../../shared/connection/cluster-admin.ts";
 import type { ClusterOptions } from "../../shared/connection/cluster-options.ts";
 import { withExistingBucket } from "../../shared/connection/with-store.ts";
 import { adviceOnTypes, fieldValue } from "../../shared/input/field-value.ts";
 import { transactionsInWords } from "../transaction-text.ts";
-import { nameOf, previewOf, TEXT_BYTES_MAX, textOf } from "./stored-text.ts";
+import { nameOf, previewOf, textOf } from "./stored-text.ts";
 
 const PAGE_ROWS = 20;
 /** A count grows with its keys, and a search by prefix with the groups. Neither may run on when its user has gone. */
 const SEARCH_MS = 20_000;
+/** The most that a node tells of one replica. Its siblings share these bytes. */
+const VALUE_BYTES = 65_536;
 const ENCODINGS: Partial<Record<Encoding, RawValue["encoding"]>> = {
   [Encoding.JSON]: "json",
   [Encoding.UTF8]: "utf8",
@@ -80,38 +82,61 @@ export class DataBrowser {
 
   /** All bytes of the sibling that `inspect` has shown, in base64. */
   async download(place: BrowsedKey, digest: string): Promise<string> {
-    const found = (await this.#get(place)).siblings.find(({ bytes }) => digestOf(bytes) === digest);
+    const { siblings } = await this.#get(place);
+    const told = Number.parseInt(digest, 10);
+    const found = siblings.find(
+      ({ bytes, writtenAtMs }) =>
+        digestOf(bytes.subarray(0, told), bytes.length, writtenAtMs) === digest,
+    );
     if (found === undefined) throw new CliError("not_found", "the value has just changed");
     return Buffer.from(found.bytes).toString("base64");
   }
 
   /**
-   * What each replica has of a key, and what a read returns. A read would repair a replica that is behind before the
-   * visitor has seen it. So there is none while another replica has all writes, and can give the value.
+   * What each replica has of a key, and its value. A page asks again and again, so the value comes from a replica that
+   * has all writes. A read would count as a request of a client, and repair the replicas before the visitor has seen
+   * them. The key is read only where that is needed and ends the need: if all replicas answer, and none has all writes
+   * or a transaction has left its intent.
    */
   async inspect(place: BrowsedKey): Promise<KeyLook> {
-    const { bucket, group, key } = place;
-    const { partition, replicas: views } = await new ClusterAdmin(this.#options()).ask(
-      "explainKey",
-      {
-        bucket,
-        ...(group === undefined ? { key } : { groupedKey: { group, key } }),
-        valueBytesMax: TEXT_BYTES_MAX,
-      },
-    );
+    const { bucket: name, group, key } = place;
+    const {
+      partition,
+      bucket,
+      replicas: views,
+    } = await new ClusterAdmin(this.#options()).ask("explainKey", {
+      bucket: name,
+      ...(group === undefined ? { key } : { groupedKey: { group, key } }),
+      valueBytesMax: VALUE_BYTES,
+    });
+    const { n, wMin, mode } = bucket!;
     const replicas = views.map(replicaLook);
-    const newest = replicas.find(({ values, isBehind }) => values !== undefined && !isBehind);
-    const value =
-      newest !== undefined && replicas.some(({ isBehind }) => isBehind)
-        ? { siblings: newest.values!, replica: newest.node }
-        : await this.#get(place).then(valueLook, ({ message }: Error) => message);
+    const told = replicas.filter(({ values }) => values !== undefined);
+    const whole = told.filter(({ isRecovering }) => !isRecovering);
+    const newest = [...whole, ...told].find(({ isBehind }) => !isBehind);
+    const hasIntent = views.some(({ intent }) => intent !== undefined);
+    if ((newest === undefined || hasIntent) && whole.length === replicas.length) {
+      const r = mode === BucketMode.LINEARIZABLE ? undefined : Math.min(n, whole.length);
+      const value = await this.#get(place, r).then(valueLook, ({ message }: Error) => message);
+      return { partition, replicas, value };
+    }
+    if (newest === undefined) {
+      const why =
+        told.length === 0 ? "no replica tells it" : "no replica that answers has all writes";
+      return { partition, replicas, value: why };
+    }
+    const value: ValueLook = {
+      siblings: newest.values!,
+      version: newest.values!.length > 0 ? newest.versions[0]?.version : undefined,
+      ...(replicas.some(({ isBehind }) => isBehind) && { replica: newest.node }),
+      isUnsure: hasIntent || whole.length + wMin <= replicas.length,
+    };
     return { partition, replicas, value };
   }
 
-  #get(place: BrowsedKey): Promise<RawRead> {
-    return this.#open(place, (bucket) =>
-      bucket.get(place.key, { timeoutMs: this.#options().timeoutMs }),
-    );
+  #get(place: BrowsedKey, r?: number): Promise<RawRead> {
+    const { timeoutMs } = this.#options();
+    return this.#open(place, (bucket) => bucket.get(place.key, { timeoutMs, ...(r && { r }) }));
   }
 
   /** `command` does the same work without a time limit. */
@@ -149,7 +174,7 @@ function valueLook({ siblings, version, receipt }: RawRead): ValueLook {
     isUnsure: !receipt.intersects,
     siblings: siblings.map((sibling) => ({
       ...textOf(sibling),
-      digest: digestOf(sibling.bytes),
+      digest: digestOf(sibling.bytes, sibling.bytes.length, sibling.writtenAtMs),
       bytes: sibling.bytes.length,
       writtenAtMs: sibling.writtenAtMs,
       expiresAtMs: sibling.expiresAtMs,
@@ -161,7 +186,8 @@ function replicaLook(view: ReplicaView): ReplicaLook {
   const values = view.values.map(({ beginning, bytes }) => {
     const { value, encoding, writtenAtMs, expiresAtMs } = beginning!;
     const text = textOf({ bytes: value, encoding: ENCODINGS[encoding] ?? "bytes" }, bytes);
-    return { ...text, bytes, writtenAtMs, expiresAtMs: expiresAtMs || undefined };
+    const digest = digestOf(value, bytes, writtenAtMs);
+    return { ...text, digest, bytes, writtenAtMs, expiresAtMs: expiresAtMs || undefined };
   });
   return {
     node: view.nodeId,
@@ -193,6 +219,8 @@ function keyRow({ keyBytes, groupBytes, siblings }: RawEntry): KeyRow {
   };
 }
 
-function digestOf(bytes: Uint8Array): string {
-  return createHash("sha256").update(bytes).digest("base64url");
+/** Names a sibling of which a replica may have told only the beginning. It begins with the length of that. */
+function digestOf(beginning: Uint8Array, length: number, writtenAtMs: number): string {
+  const hash = createHash("sha256").update(`${length} ${writtenAtMs} `).update(beginning);
+  return `${beginning.length}.${hash.digest("base64url")}`;
 }

@@ -5,7 +5,7 @@ import type { Name, ValueText } from "@coterie/lab/console";
 import { isJson } from "../../shared/output/key-value-text.ts";
 import { visible, visibleLines } from "../../shared/output/visible.ts";
 
-export const TEXT_BYTES_MAX = 16_384;
+const TEXT_BYTES_MAX = 16_384;
 const BINARY_BYTES_MAX = 512;
 const PREVIEW_BYTES = 120;
 const BYTES_PER_LINE = 8;

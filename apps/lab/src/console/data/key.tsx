@@ -45,7 +45,7 @@ function Value({
   if (typeof value !== "object")
     return (
       <Card title="Value" answer={answer}>
-        {value && <p role="alert">A read of this key fails: {value}</p>}
+        {value && <p role="alert">The value is not known: {value}</p>}
       </Card>
     );
   const { siblings, version, replica, isUnsure } = value;
@@ -58,11 +58,12 @@ function Value({
     >
       {replica && (
         <p class="hint">
-          This is what {replica} has. The console does not read the key now, because a read would
-          repair the replicas that are behind.
+          This is what {replica} has. A read would repair the replicas that are behind.
         </p>
       )}
-      {isUnsure && <p class="hint">Too few primaries were read to rule out a newer write.</p>}
+      {isUnsure && (
+        <p class="hint">Too few replicas answer with all their data to rule out a newer write.</p>
+      )}
       {siblings.length === 0 && (
         <p>
           This key is absent: it was never written, was deleted, or has expired.{" "}

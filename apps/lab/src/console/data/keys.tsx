@@ -7,12 +7,8 @@ import { clockTime, size } from "../figures.ts";
 import { count } from "../news.ts";
 import { Card, Link, Table, useDraft } from "../parts.tsx";
 
-const PAUSE_MS = 3_000;
-/** A search may be much work for the nodes. So the pause behind it is this many times as long as it took. */
-const PAUSE_FACTOR = 3;
-
 export function useKeyPage(path: string | undefined): Answer<KeyPage> {
-  return useAnswer(path, { pauseMs: (tookMs) => Math.max(PAUSE_MS, PAUSE_FACTOR * tookMs) });
+  return useAnswer(path, { pauseMs: false });
 }
 
 /** One page of the keys of a bucket or a group, or of the groups of a bucket. */
@@ -139,6 +135,12 @@ function Finder({ at }: { at: ConsoleAddress }) {
         go(group !== "" && text === "" ? groups : { ...within, prefix: text || undefined });
       }}
     >
+      <input
+        aria-label="Key"
+        placeholder="key or prefix"
+        value={text}
+        onInput={({ currentTarget }) => setText(currentTarget.value)}
+      />
       {at.group === undefined && (
         <input
           aria-label="Group"
@@ -147,12 +149,6 @@ function Finder({ at }: { at: ConsoleAddress }) {
           onInput={({ currentTarget }) => setGroup(currentTarget.value)}
         />
       )}
-      <input
-        aria-label="Key"
-        placeholder="key or prefix"
-        value={text}
-        onInput={({ currentTarget }) => setText(currentTarget.value)}
-      />
       <button type="submit" class="act">
         Search by prefix
       </button>

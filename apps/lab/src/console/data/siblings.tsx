@@ -23,7 +23,7 @@ export function Siblings({
           <Sibling
             key={`${index} ${sibling.digest}`}
             sibling={sibling}
-            path={sibling.digest && `download.json?${query}&${queryOf({ digest: sibling.digest })}`}
+            path={query && `download.json?${query}&${queryOf({ digest: sibling.digest })}`}
           >
             {runs[index]!.map(({ from, text, differs }) =>
               differs ? <mark key={from}>{text}</mark> : text,

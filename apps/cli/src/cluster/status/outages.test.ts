@@ -199,10 +199,10 @@ test("full disks take no writes", async () => {
   await expectOutages("Writes fail: n1, n2 have full disks");
 });
 
-test("no fallback stands in for the only replica if that has a full disk", async () => {
+test("a fallback stands in for the only replica if that has a full disk", async () => {
   await begin({ nodes: 3 }, SINGLE);
   scenario.machine("n1").disk.fillToReserve();
-  await expectOutages("Writes of single fail for some keys: n1 has a full disk");
+  await expectOutages("Strict writes of single fail for some keys: n1 has a full disk");
 });
 
 test("a restored node confirms no strict write while too few others are intact", async () => {

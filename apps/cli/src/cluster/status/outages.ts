@@ -234,8 +234,8 @@ function isServed(
   return (isWrite ? writers : readers).every((group) => {
     const primaries = group.filter(counts).length;
     if (primaries >= required) return true;
-    // Fallbacks alone cannot say that a key is absent. They take a write alone only if no primary refuses it.
-    if (isStrict || (primaries === 0 && (!isWrite || group.some(answers)))) return false;
+    // Fallbacks alone cannot say that a key is absent.
+    if (isStrict || (!isWrite && primaries === 0)) return false;
     return primaries + ring.fallbacks(partition, n).filter(standsIn).length >= required;
   });
 }

@@ -25,7 +25,7 @@ async function status(
     listBuckets: async () => ({ buckets }),
     ...(ring && { getRingChange: async () => ({ state: ring, ...(advice && { advice }) }) }),
   });
-  const namesFailures = / fail\b/.test(stdout.split("\n")[0]!);
+  const namesFailures = /^(Reads|Writes|Strict|Region) /.test(stdout);
   expect({ code, stderr }).toEqual({ code: namesFailures ? 4 : 0, stderr: "" });
   return stdout;
 }

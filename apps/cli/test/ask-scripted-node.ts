@@ -23,7 +23,10 @@ export async function askScriptedNode(
     ...node,
     ...(getStatus && {
       listBuckets: node.listBuckets ?? (async () => ({})),
-      getStatus: async (...call) => withPlacement(await getStatus(...call)),
+      getStatus: async (...call) => {
+        const answer = await getStatus(...call);
+        return "code" in answer ? answer : withPlacement(answer);
+      },
     }),
   });
   await server.bind("127.0.0.1:0");

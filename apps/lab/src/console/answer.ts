@@ -27,7 +27,7 @@ interface Asking<T> {
   readonly request?: (signal: AbortSignal) => Promise<T>;
   /** How old a value is when it comes. */
   readonly ageOf?: (value: T) => number;
-  /** The pause between requests. False: only the visitor asks again, because the nodes count it as a client's request. */
+  /** The pause between requests. False: only the visitor asks again, for what counts as a client's request. */
   readonly pauseMs?: number | false;
   /** Goes on while the browser hides the page. */
   readonly inBackground?: boolean;

@@ -101,7 +101,9 @@ async function stopOneOfEachCell({ cluster, random }: Harness): Promise<Simulate
     const { id, region } = members[0]!;
     const inRegion = (all: SimulatedMachine[]) => all.filter((node) => node.region === region);
     if (2 * (inRegion(victims).length + 1) >= inRegion(cells.flat()).length) continue;
-    if (isFailure(status) || status.margins.some((m) => m.criticalNodes.includes(id))) continue;
+    if (isFailure(status)) continue;
+    if (status.margins.some((m) => m.partitionsWithoutMajority > 0 || m.criticalNodes.includes(id)))
+      continue;
     members[0]!.crash();
     victims.push(members[0]!);
   }

@@ -60,7 +60,7 @@ async function verdict(isOld = false): Promise<Outage[]> {
   return outagesOf(ring, sides, operators.listBuckets().buckets);
 }
 
-/** A line for each kind of request that really fails. Strict ones are tried only if all others of the bucket succeed. */
+/** A line for each kind of request that really fails. Strict ones are tried only if all others succeed. */
 async function failures(store: Store, { name, mode }: Bucket, round: string): Promise<string[]> {
   const bucket = store.rawBucket(name);
   const value = { bytes: Uint8Array.of(1), encoding: "bytes" } as const;

@@ -55,7 +55,7 @@ async function verdict(isOld = false): Promise<Outage[]> {
     for (const node of views.flatMap(({ nodes }) => nodes)) node.recoveringPartitionList = [];
   }
   const { operators, clients } = running()[0]!;
-  const ring = await ringOf(views[0]!, async () => clients.topology(true) as GetTopologyResponse);
+  const ring = await ringOf(views[0]!, async () => clients.topology() as GetTopologyResponse);
   const sides = views.map(({ nodes }) => nodes);
   return outagesOf(ring, sides, operators.listBuckets().buckets);
 }

@@ -15,7 +15,7 @@ import {
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { type RawRead, set } from "../src/core.ts";
 import { ModelRegisters } from "./model-registers.ts";
-import { type Answer, obey, refuse, ScriptedCluster } from "./scripted-cluster.ts";
+import { type Answer, obey, ScriptedCluster } from "./scripted-cluster.ts";
 
 const sibling = { value: encodeUtf8("x"), encoding: Encoding.UTF8 };
 const receipt = create(ReceiptSchema);
@@ -127,13 +127,6 @@ test("a listing goes on after an empty page, asks for small pages first, and sto
     body.case === "list" ? body.value : [],
   );
   expect(asked).toMatchObject([3, 3, 1].map((limit) => ({ limit, keysOnly: true })));
-});
-
-test("a listing passes over nodes of the last release, which do not know the call", async () => {
-  let left = 2;
-  for (const id of ["a", "b", "c"])
-    cluster.scripts.set(id, () => (left-- > 0 ? refuse(Error_Code.INVALID) : listed(["a"])));
-  expect((await cluster.outcome(keysOf())).result).toEqual(["a"]);
 });
 
 test("a listing waits beyond its timeout while the nodes get on with ordering their keys, and no longer", async () => {

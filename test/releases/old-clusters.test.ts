@@ -53,7 +53,9 @@ function run(cluster: RealCluster, line: string): Promise<string> {
       [...line.split(" "), "--cluster", address],
       address,
     );
-    expect(code, `${line}: ${stderr}`).toBe(0);
+    // While owners are missing, a status says that requests fail.
+    const codes = line === "status" && stdout !== "" ? [0, 4] : [0];
+    expect(codes, `${line}: ${stderr}`).toContain(code);
     return stdout;
   }, OBJECTIONS_MS + PATIENCE_MS);
 }

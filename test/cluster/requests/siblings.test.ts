@@ -162,10 +162,10 @@ test("plain gRPC and coterie range read a group in order, with all siblings", as
   );
   const rest = await range("--reverse", "--after", "b", "--json");
   expect(JSON.parse(rest.stdout)).toMatchObject({ key: "a", values: ["two\nlines"] });
-  for (const bad of [
-    ["--limit", "0"],
+  expect(await range("--limit", "0")).toMatchObject({ code: 2, stdout: "" });
+  for (const nothing of [
     ["--from", "b", "--to", "a"],
     ["--to", ""],
   ])
-    expect(await range(...bad)).toMatchObject({ code: 2, stdout: "" });
+    expect(await range(...nothing)).toMatchObject({ code: 0, stdout: "" });
 });

@@ -152,7 +152,9 @@ function encodingNamed(name: string): string {
   try {
     return decoderFor(new Uint8Array(), name).encoding;
   } catch {
-    throw new InvalidArgumentError("It is not known: convert the file with iconv.");
+    throw new InvalidArgumentError(
+      "It is not known: use a name that browsers know, such as windows-949, or convert the file with iconv.",
+    );
   }
 }
 

@@ -267,7 +267,8 @@ export class OptionGate {
     const taken: Record<string, unknown> = {};
     for (const name in given) {
       const value = given[name];
-      if (value === undefined) continue;
+      // Whoever passes a `group` to `clear` does not mean all groups.
+      if (value === undefined && !(name === "group" && call === "clear")) continue;
       if (names.includes(name)) taken[name] = copyOfOption(name, value);
       else this.#checkOther(call, name, given as Record<string, unknown>);
     }

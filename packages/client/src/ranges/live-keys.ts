@@ -68,7 +68,7 @@ export async function* liveGroups(
   { prefix, after: afterGroup, ...options }: GroupsOptions,
 ): AsyncGenerator<LiveGroup, void, undefined> {
   const asked = {
-    ...(prefix && { groupPrefix: prefix }),
+    ...(prefix !== undefined && { groupPrefix: prefix }),
     afterGroup,
     keysOnly: true,
     groupsOnly: true,

@@ -144,8 +144,9 @@ describe.each(MODES)("a %s bucket", (mode) => {
         /as afterGroup|no option "after"/,
       );
     }
-    for (const prefix of [undefined, ""])
+    for (const prefix of [undefined, "", null])
       await expect(listed.all(raw.groups({ prefix } as never))).rejects.toThrow("prefix is");
+    await expect(raw.clear({ group: undefined } as never)).rejects.toThrow('no option "group"');
     const { clients } = listed.scenario.machine("n1").storageNode!;
     for (const fields of [{ groupPrefix: NONE }, { groupPrefix: A, afterKey: A }]) {
       const request = create(ListRequestSchema, { bucket: raw.name, ...fields });

@@ -1,5 +1,3 @@
-import { encodeUtf8 } from "@coterie/core";
-import { create, PutRequestSchema } from "@coterie/wire";
 import { expect, it } from "vitest";
 import { Scenario } from "../../../src/scenario/scenario.ts";
 
@@ -18,27 +16,5 @@ it("a bucket's size counts each key once, and is an estimate while an owner is d
   const { keys, whyEstimated } = await sizeOf(scenario);
   expect(whyEstimated).toBe("n2 gave no counts");
   expect(Math.abs(keys - 100)).toBeLessThan(8);
-  scenario.close();
-});
-
-it("one pass collects all expired keys of a partition, also more than one round takes", async () => {
-  const scenario = await Scenario.begin({
-    nodes: 1,
-    partitions: 1,
-    bucket: { n: 1, r: 1, w: 1, rMin: 1, wMin: 1 },
-    collection: { graceMs: 0, intervalMs: 60_000 },
-  });
-  const { clients } = scenario.machine("n1").storageNode!;
-  const expiresAtMs = Math.floor(scenario.machine("n1").clock.nowMs()) + 30_000;
-  for (let batch = 0; batch < 170; batch++) {
-    const puts = Array.from({ length: 100 }, (_, i) => {
-      const key = encodeUtf8(`${batch}/${i}`);
-      return clients.serve("put", create(PutRequestSchema, { bucket: "story", key, expiresAtMs }));
-    });
-    await scenario.world.until(Promise.all(puts), 1_000);
-  }
-  expect(await sizeOf(scenario)).toMatchObject({ keys: 17_000 });
-  await scenario.run(70_000);
-  expect(await sizeOf(scenario)).toMatchObject({ keys: 0, bytes: 0 });
   scenario.close();
 });

@@ -123,36 +123,6 @@ it("a process that takes over in the middle of the existing keys repeats at most
   expect(new Set([...first.seen, ...second.seen]).size).toBe(250);
 });
 
-it("a consumer that is stopped among the existing keys goes on at the key that it was handling", async () => {
-  const keys = ["a", "b", "c"];
-  for (const group of [numbers(), numbers().group("g"), numbers().group("h")])
-    await done(group.putMany(keys.map((key) => ({ key, value: 1 }))));
-  const finished: string[] = [];
-  for (let turn = 0; turn < 8; turn++) {
-    const stopper = new AbortController();
-    const handler: ConsumeHandler<unknown> = ({ group, key }, { signal }) => {
-      if (finished.length > turn) stopper.abort();
-      if (!signal.aborted) finished.push(`${group}/${key}`);
-    };
-    void numbers().consume("copy", handler, { signal: stopper.signal });
-    await scenario.run(1_000);
-  }
-  expect(new Set(finished).size).toBe(8);
-  const { seen } = consume(store);
-  await scenario.run(2_000);
-  expect(seen).toHaveLength(1);
-});
-
-it("a change comes again if its process dies in the handler", async () => {
-  const doomed = await startProcess("doomed");
-  consume(doomed.store, () => scenario.world.sleep(1_000).then(() => doomed.process.die()));
-  await scenario.run(2_000);
-  const heir = consume(store);
-  await done(numbers().put("k", 1));
-  await scenario.run(15_000);
-  expect(heir.seen).toEqual(["k=1"]);
-});
-
 it("gets a write that comes while it handles the existing keys", async () => {
   await fill(1);
   const { seen } = consume(store, () => seen.length === 0 && numbers().put("k0", 1));

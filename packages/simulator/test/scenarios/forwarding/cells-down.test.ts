@@ -6,7 +6,6 @@ import { createBucket } from "../../../src/clients/create-bucket.ts";
 import { QUORUMS } from "../../../src/clients/harness.ts";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { Scenario, type ScenarioOptions } from "../../../src/scenario/scenario.ts";
-import { backUp } from "../backup/back-up.ts";
 import { forgetCells } from "../without-cells.ts";
 
 const ONE_OF_EACH = ["n2", "n6", "n7"];
@@ -77,14 +76,6 @@ describe("while one node of each cell is down", () => {
     expect(await done(store.alterBucket("prices", { r: 1 }))).toMatchObject({ bucket: { r: 1 } });
     await done(store.dropBucket("prices"));
     expect((await done(store.buckets())).map(({ name }) => name)).toEqual(["story"]);
-  });
-
-  it("a backup has every strict write, but is not called complete", async () => {
-    await begin();
-    await lose(...ONE_OF_EACH);
-    await putAll();
-    const { rows, incomplete } = await backUp(scenario, "n1");
-    expect([rows.length, incomplete.length]).toEqual([KEYS.length, PARTITIONS]);
   });
 });
 

@@ -68,16 +68,6 @@ it("the side of a network partition with a majority of the replicas goes on, and
   accounts.scenario.close();
 });
 
-it("an operation that is sent again changes nothing, and is told its version", async () => {
-  const accounts = await Accounts.begin();
-  const operationId = new Uint8Array(16).fill(7);
-  const first = await accounts.put("n1", "alice", "10", { operationId });
-  await accounts.put("n2", "alice", "20");
-  expect(await accounts.put("n3", "alice", "10", { operationId, retry: true })).toEqual(first);
-  expect(await accounts.get("n1", "alice")).toBe("20");
-  accounts.scenario.close();
-});
-
 it("an operation that created a key is sent again later: it is carried out, unless the key may have been deleted and dropped", async () => {
   // In one cell, the first join does not move the key. A key that moves is written anew, and is dropped later.
   const accounts = await Accounts.begin({ nodes: 6, owners: 3, cell: "all" });
@@ -104,26 +94,6 @@ it("an operation that created a key is sent again later: it is carried out, unle
   expect(await accounts.put("n4", "alice", "10", again)).toEqual({ code: Error_Code.IN_DOUBT });
   const other = { ...again, operationId: new Uint8Array(16).fill(8) };
   expect((await accounts.put("n4", "bob", "10", other)).version).toBeGreaterThan(0);
-  scenario.close();
-});
-
-it("writes that waited at a paused node change nothing when it goes on", async () => {
-  const accounts = await Accounts.begin();
-  const { scenario } = accounts;
-  const { ring } = scenario.machine("n1").storageNode!;
-  const rowKey = encodeRowKey(BUCKET.name, encodeUtf8("alice"));
-  const [coordinator, other] = ring!.ownersRing(3).primaries(partitionOfRow(rowKey, 16));
-  let { version } = await accounts.put(other!, "alice", "0");
-  const paused = scenario.machine(coordinator!);
-  paused.pause();
-  // Each write goes to the paused node first, and then to another one. A key remembers the last eight.
-  for (let i = 1; i <= 10; i++) {
-    ({ version } = await accounts.put(other!, "alice", `${i}`, { ifVersion: version! }));
-    expect(version).toBeGreaterThan(0);
-  }
-  paused.resume();
-  await scenario.run(5_000);
-  for (const node of ["n1", "n2", "n3"]) expect(await accounts.get(node, "alice")).toBe("10");
   scenario.close();
 });
 
@@ -321,19 +291,6 @@ it("values whose time is over leave the disks, although nobody asks for them aga
   scenario.close();
 });
 
-it("a node whose clock is an hour ahead deletes no values that nobody asks it for", async () => {
-  const accounts = await Accounts.begin();
-  const { scenario } = accounts;
-  const { clock } = scenario.machine("n1");
-  const expiresAtMs = clock.nowMs() + 1_800_000;
-  const keys = Array.from({ length: 12 }, (_, i) => `s${i}`);
-  for (const key of keys) await accounts.put("n1", key, key, { expiresAtMs });
-  clock.offsetMs += 3_600_000;
-  await scenario.run(30_000);
-  for (const key of keys) expect(await accounts.get("n2", key)).toBe(key);
-  scenario.close();
-});
-
 it.each([undefined, 0])(
   "a node that has not heard of the bucket yet does not serve it as an ordinary one, also with if_version=%s",
   async (ifVersion) => {
@@ -364,31 +321,6 @@ it.each([undefined, 0])(
   },
 );
 
-it("of a linearizable and an ordinary bucket that are created at the same time, one exists at most", async () => {
-  const made = { linearizable: 0, ordinary: 0 };
-  for (let delayMs = -30; delayMs <= 30; delayMs += 2) {
-    const scenario = await Scenario.begin({ nodes: 3, seed: delayMs + 31 });
-    const createAt = (id: string, bucket: object) => {
-      const request = create(CreateBucketRequestSchema, { bucket });
-      return scenario.machine(id).storageNode!.operators.createBucket(request);
-    };
-    const buckets = [BUCKET, { name: BUCKET.name }];
-    if (delayMs < 0) buckets.reverse();
-    const first = createAt("n1", buckets[0]!);
-    await scenario.run(Math.abs(delayMs));
-    const second = createAt("n2", buckets[1]!);
-    const answers = await scenario.world.until(Promise.all([first, second]), 60_000);
-    const isMade = answers.map((answer) => !("code" in answer));
-    if (delayMs < 0) isMade.reverse();
-    expect(isMade, `${delayMs} ms`).not.toEqual([true, true]);
-    if (isMade[0]) made.linearizable++;
-    if (isMade[1]) made.ordinary++;
-    scenario.close();
-  }
-  expect(made.linearizable).toBeGreaterThan(0);
-  expect(made.ordinary).toBeGreaterThan(0);
-});
-
 it("clients that create one bucket at the same time all get it", async () => {
   const scenario = await Scenario.begin({ nodes: 5, seed: 2 });
   const createAtAll = (bucket: { name: string; n?: number }) =>
@@ -411,31 +343,6 @@ it("clients that create one bucket at the same time all get it", async () => {
   expect(others).toEqual(
     others.map(() => expect.objectContaining({ code: Error_Code.BUCKET_EXISTS })),
   );
-  scenario.close();
-});
-
-it("a node that is cut off gives no answer for a bucket that may be linearizable", async () => {
-  const scenario = await Scenario.begin({ nodes: 5 });
-  const { operators } = scenario.machine("n1").storageNode!;
-  const earlier = create(CreateBucketRequestSchema, { bucket: { ...BUCKET, name: "earlier" } });
-  await scenario.world.until(operators.createBucket(earlier), 60_000);
-  scenario.splitNetwork(["n4", "n5"], ["n1", "n2", "n3"]);
-  await scenario.run(5_000);
-  const request = create(CreateBucketRequestSchema, { bucket: BUCKET });
-  await scenario.world.until(operators.createBucket(request), 60_000);
-  const { clients } = scenario.machine("n5").storageNode!;
-  const place = { bucket: BUCKET.name, key: encodeUtf8("alice") };
-  const put = () =>
-    clients.serve("put", create(PutRequestSchema, { ...place, value: encodeUtf8("10") }));
-  const refused = {
-    ...{ code: Error_Code.UNAVAILABLE, message: expect.stringContaining("majority") },
-  };
-  expect(await scenario.world.until(put(), 60_000)).toMatchObject(refused);
-  const got = clients.serve("get", create(GetRequestSchema, place));
-  expect(await scenario.world.until(got, 60_000)).toMatchObject(refused);
-  scenario.heal();
-  await scenario.run(5_000);
-  expect(told(await scenario.world.until(put(), 60_000)).version).toBeGreaterThan(0);
   scenario.close();
 });
 

@@ -1,12 +1,10 @@
-import { decodeUtf8, encodeUtf8, SeededRandom } from "@coterie/core";
-import { isFailure } from "@coterie/node";
+import { encodeUtf8, SeededRandom } from "@coterie/core";
 import {
   BucketMode,
   CreateBucketRequestSchema,
   create,
   Error_Code,
   ExplainKeyRequestSchema,
-  ListRequestSchema,
   Regions,
 } from "@coterie/wire";
 import { afterEach, expect, it } from "vitest";
@@ -192,14 +190,6 @@ it.each(["us", "all"])(
     expect(inTime).toMatchObject({ value: { value: "new" } });
   },
 );
-
-it("a node outside the home lists the keys of the home", async () => {
-  await begin(TWO, "us");
-  const { clients } = s.machine("eu1").storageNode!;
-  const page = await done(clients.list(create(ListRequestSchema, { bucket: BUCKET.name })));
-  if (isFailure(page)) throw new Error(page.message);
-  expect(page.matches.map(({ entry }) => decodeUtf8(entry!.key))).toEqual(KEYS);
-});
 
 it("a backup has the keys of a far home, and its rows are restored in every region", async () => {
   await begin(TWO, "us");

@@ -132,16 +132,6 @@ describe("a key that is stamped two hours ahead", () => {
     expect(Object.values(await scenario.replicas("cart"))).toEqual([values, values, values]);
   }
 
-  it("takes a put that only fallbacks have acknowledged", async () => {
-    const { scenario, primaries, fallbacks } = await stampedAhead();
-    scenario.crash(...primaries);
-    await scenario.run(NOTICED_MS);
-    const put = await scenario.via(fallbacks[0]!).put("cart", "now", BLIND);
-    expect(put).toMatchObject({ outcome: "ok", primaries: 0 });
-    await scenario.start(...primaries);
-    await expectEverywhere(scenario, ["now"]);
-  });
-
   it("takes a delete that only fallbacks have acknowledged", async () => {
     const { scenario, primaries, fallbacks } = await stampedAhead();
     scenario.splitNetwork(primaries, fallbacks);

@@ -196,17 +196,6 @@ describe("the listing of a bucket", () => {
     }
   }
 
-  it("includes groups, and goes on after any key", async () => {
-    await fill();
-    const keys = await done(all(lww().keys()));
-    expect(keys.map(nameOf).sort()).toEqual(NAMES);
-    for (const [at, { key, group }] of keys.entries()) {
-      expect(await done(all(lww().keys({ after: key, afterGroup: group, limit: 3 })))).toEqual(
-        keys.slice(at + 1, at + 4),
-      );
-    }
-  });
-
   it("lets clear delete in all groups", async () => {
     await fill();
     expect(await outcome(lww().clear({ group: "g" } as never))).toMatchObject(

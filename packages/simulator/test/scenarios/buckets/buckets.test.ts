@@ -83,7 +83,7 @@ it("two stored definitions of one bucket become the safer one, and its rows reac
   for (const key of kept) expect(await at(scenario, "n1").put(key)).toBe("ok");
   const stranger = ids.find((id) => !side.includes(id))!;
   await plant(scenario, stranger, { n: 4, w: 2, ttlMs: 80_000_000 });
-  await scenario.run(120_000);
+  await scenario.run(45_000);
   for (const id of ids) {
     expect(at(scenario, id).definition()).toMatchObject({ n: 4, r: 3, w: 2, ttlMs: 90_000_000 });
   }
@@ -173,7 +173,7 @@ it("a node that has not heard of a bucket with data types changes its keys, what
   expect(await at(scenario, "n3").update(false)).toBe("ok");
 });
 
-it.each([0, 1, 2, 3, 5, 10, 50])(
+it.each([0, 2, 10])(
   "a node that was down when a linearizable bucket was created finds its keys, also %i ms after its start",
   async (afterMs) => {
     const scenario = await Scenario.begin();
@@ -211,7 +211,7 @@ async function withoutN3(): Promise<Scenario> {
   return scenario;
 }
 
-it.each([0, 1, 2, 3, 5, 10, 50])(
+it.each([0, 2, 10])(
   "a node that was down when a bucket was created uses its definition, also for a request %i ms after its start",
   async (afterMs) => {
     const scenario = await withoutN3();

@@ -3,6 +3,7 @@ import { create, DeleteRequestSchema } from "@coterie/wire";
 import { expect, it } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { Scenario } from "../../../src/scenario/scenario.ts";
+import { doze } from "../doze.ts";
 import { skipToEpoch } from "../skip-to-epoch.ts";
 
 it("linearizable keys that are deleted although they are absent leave nothing for long, and end no young epoch", async () => {
@@ -11,7 +12,7 @@ it("linearizable keys that are deleted although they are absent leave nothing fo
     otherKeys: new Map([["k", "linearizable"]]),
   });
   // The node is old, and its epoch is not.
-  await scenario.run(30 * 60_000);
+  await doze(scenario, 30 * 60_000);
   await skipToEpoch(scenario, 100);
   const { clients } = scenario.machine("n1").storageNode!;
   const rows = async (): Promise<number> => (await scenario.machine("n1").stats()).linearizableKeys;
@@ -28,9 +29,9 @@ it("linearizable keys that are deleted although they are absent leave nothing fo
     }
   }
   expect(await rows()).toBe(before + 10_000);
-  await scenario.run(28 * 60_000);
+  await doze(scenario, 28 * 60_000);
   expect(scenario.cluster.ring.record.epoch).toBe(100);
-  await scenario.run(60 * 60_000);
+  await doze(scenario, 60 * 60_000);
   expect(await rows()).toBe(before);
   scenario.close();
 });
@@ -50,11 +51,11 @@ it("a few deleted linearizable keys lose their rows soon after the grace period,
   await done(users.atomic().delete("email/ada").delete("user/1").commit());
   store.close();
   const first = epoch();
-  await scenario.run(59 * 60_000);
+  await doze(scenario, 59 * 60_000);
   expect([epoch(), await rows()]).toEqual([first, [2, 2, 2]]);
-  await scenario.run(25 * 60_000);
+  await doze(scenario, 25 * 60_000);
   expect([epoch(), await rows()]).toEqual([first + 1, [0, 0, 0]]);
-  await scenario.run(80 * 60_000);
+  await doze(scenario, 80 * 60_000);
   expect(epoch()).toBe(first + 1);
   scenario.close();
 });

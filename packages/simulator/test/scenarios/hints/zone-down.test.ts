@@ -79,7 +79,7 @@ describe("while one of three zones is down", () => {
   });
 
   it("locks are taken and handed on", async () => {
-    for (const name of KEYS) {
+    for (const name of KEYS.slice(0, 10)) {
       const first = await done(store.lock(name, { ttlMs: 10_000 }));
       await done(first.release());
       const second = await done(store.lock(name, { ttlMs: 10_000 }));

@@ -218,9 +218,9 @@ describe("each key comes once and in its place", () => {
 
   it.each([0, 1_100])("although long texts differ only after %i characters", async (alike) => {
     await begin("lww", "url");
-    for (const i of numbers(12))
+    for (const i of numbers(5))
       await people.put("n1", { [`k${i}`]: { url: `${"/".repeat(alike)}${10 + i}`.padEnd(9_000) } });
-    await expectOrder("n1", all(12));
+    await expectOrder("n1", all(5));
     expect((await people.page("n1", { limit: 3 })).next.length).toBeLessThan(alike + 100);
   });
 

@@ -7,6 +7,7 @@ import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { orError } from "../../../src/clients/single-writes.ts";
 import type { Message } from "../../../src/recording/messages.ts";
 import { Scenario, type ScenarioOptions } from "../../../src/scenario/scenario.ts";
+import { doze } from "../doze.ts";
 
 let scenario: Scenario;
 let sent: Message[];
@@ -237,10 +238,7 @@ it.each([
       if (share > 0.5) expect(used).toBeLessThan(1_000);
     }
     expect(epoch()).toBe(before);
-    for (const { clock } of scenario.cluster.nodes) clock.rate = 1_000;
-    await scenario.run(3_600);
-    for (const { clock } of scenario.cluster.nodes) clock.rate = 1;
-    await scenario.run(20_000);
+    await doze(scenario, 3_630_000);
     for (let round = 11; round <= 20; round++) await play(round);
     expect(epoch()).toBe(before + 1);
   },

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { doze } from "../doze.ts";
 import { Accounts } from "./accounts.ts";
 
 it("a node whose clock is an hour ahead does not let a value expire early", async () => {
@@ -27,9 +28,9 @@ it.each([
   clock.offsetMs += 3_600_000;
   await scenario.run(30_000);
   scenario.crash(...given.away);
-  await scenario.run(900_000);
+  await doze(scenario, 900_000);
   for (const key of keys) expect(await accounts.get("n2", key), key).toBe("alice");
-  await scenario.run(900_000);
+  await doze(scenario, 900_000);
   for (const key of keys) expect(await accounts.get("n1", key), key).toBeUndefined();
   scenario.close();
 });

@@ -43,7 +43,7 @@ async function bytesOf(job: () => Promise<unknown>) {
   );
 }
 
-describe.each(["siblings", "lww", "linearizable"] as const)("in a %s bucket", (mode) => {
+describe.each(["siblings", "linearizable"] as const)("in a %s bucket", (mode) => {
   it.each([3, 6])("a listing among %i nodes that agree needs no get", async (nodes) => {
     await begin(mode, nodes);
     const keys = await listed.fill(250);

@@ -5,7 +5,7 @@ import { afterEach, expect, it } from "vitest";
 import { CrowdCase } from "../../crowds/crowd-case.ts";
 
 let run: CrowdCase;
-const begin = () => CrowdCase.begin({ calls: "put", clients: 8, timeoutMs: 2_000, slowdown: 20 });
+const begin = () => CrowdCase.begin({ calls: "put", clients: 8, timeoutMs: 2_000, slowdown: 40 });
 afterEach(() => run.close());
 
 const done = <T>(work: Promise<T>): Promise<T> => run.scenario.world.until(work, 60_000);

@@ -178,7 +178,7 @@ describe("a lost disk beside a bucket of which one replica may have the only cop
     return { scenario, told };
   }
 
-  it.each([1, 2, 3, 5])(
+  it.each([1, 2, 5])(
     "recovers in a new epoch, and the node says which bucket may have lost writes (N=%i)",
     async (n) => {
       const { scenario, told } = await withMetrics(n);

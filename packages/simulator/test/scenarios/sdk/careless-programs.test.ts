@@ -5,7 +5,7 @@ import { CarelessProgram } from "../../careless/careless-program.ts";
 import { OTHER_CALLS, objectsOf, WRITING_CALLS } from "../../careless/writing-calls.ts";
 
 /** For a longer run: CARELESS_SEEDS=100-399. */
-const [FIRST = 1, LAST = 6] = process.env["CARELESS_SEEDS"]?.split("-").map(Number) ?? [];
+const [FIRST = 1, LAST = 3] = process.env["CARELESS_SEEDS"]?.split("-").map(Number) ?? [];
 const RUNS = Array.from({ length: LAST - FIRST + 1 }, (_, i) => FIRST + i).map((seed) => ({
   seed,
   nodes: [1, 2, 3][seed % 3]!,

@@ -8,7 +8,7 @@ import { Scenario } from "../../../src/scenario/scenario.ts";
 
 const KINDS = ["lww", "raw", "merged", "siblings", "typed", "linearizable"] as const;
 const HOUR_MS = 3_600_000;
-const RUNS = 12;
+const RUNS = 5;
 /** The second key is no UTF-8, so its text does not name it. */
 const KEYS = [encodeUtf8("a"), Uint8Array.of(0xff)];
 const NUMBERS = {

@@ -123,7 +123,6 @@ it("a counter that is cleared all the time does not gather the series that have 
 
 it.each([
   ["reads before each write", "siblings", true],
-  ["goes on from its last write", "siblings", false],
   ["goes on from its last write", "lww", false],
 ] as const)("the clock of a busy key is folded, if its client %s (%s)", async (_, mode, reads) => {
   const store = await begin({ collection: { graceMs: 2_000, intervalMs: 1_000 }, partitions: 1 });

@@ -10,6 +10,7 @@ import { saveTimed, type TimedBackup } from "../../../src/clients/backup/bad-day
 import { contentsIn, rowsAt, type SavedRow } from "../../../src/clients/backup/saved-rows.ts";
 import { Harness } from "../../../src/clients/harness.ts";
 import { Scenario, type ScenarioOptions } from "../../../src/scenario/scenario.ts";
+import { longIf } from "../../long-if.ts";
 
 const KEYS = Array.from({ length: 24 }, (_, at) => `k${at}`);
 const BUCKETS = ["notes", "accounts"];
@@ -164,26 +165,29 @@ it("a follower that stays with a lone node finds the majority that forms without
   expect(machine.marks.at(-1)).toMatchObject({ incompleteBuckets: [] });
 });
 
-it.each([
+for (const [outage, layout, home, lost] of [
   ["half of the nodes are down", { nodes: 4 }, undefined, ["n3", "n4"]],
   ["a region is away", { regions: { eu: 3, us: 3 } }, "all", ["us1", "us2", "us3"]],
-])(
-  "while %s, a backup is as fast as usual, and says at once what it will lack",
-  async (_, layout, home, lost) => {
-    await begin({ ...layout, partitions: 256 }, home);
-    const usual = await save("monday");
-    if (home === undefined) scenario.crash(...lost);
-    else scenario.cutRegion("us");
-    await scenario.run(15_000);
-    const { manifest, rows, lacks, firstMs, secondMs } = await save("rescue");
-    expect(manifest).toMatchObject({ awaitsNodes: true });
-    expect(valuesIn(rows)).toEqual(["old"]);
-    // A node that does not answer gets three more chances.
-    expect(secondMs - firstMs).toBeLessThan(2 * (usual.secondMs - usual.firstMs) + 8_000);
-    expect(lacks.at(-1)).toMatchObject({ nodes: lost, buckets: expect.arrayContaining(BUCKETS) });
-    expect(lacks[0]!.afterMs).toBeLessThan(8_000);
-  },
-);
+] as const) {
+  it(
+    `while ${outage}, a backup is as fast as usual, and says at once what it will lack`,
+    longIf(home !== undefined),
+    async () => {
+      await begin({ ...layout, partitions: 256 }, home);
+      const usual = await save("monday");
+      if (home === undefined) scenario.crash(...lost);
+      else scenario.cutRegion("us");
+      await scenario.run(15_000);
+      const { manifest, rows, lacks, firstMs, secondMs } = await save("rescue");
+      expect(manifest).toMatchObject({ awaitsNodes: true });
+      expect(valuesIn(rows)).toEqual(["old"]);
+      // A node that does not answer gets three more chances.
+      expect(secondMs - firstMs).toBeLessThan(2 * (usual.secondMs - usual.firstMs) + 8_000);
+      expect(lacks.at(-1)).toMatchObject({ nodes: lost, buckets: expect.arrayContaining(BUCKETS) });
+      expect(lacks[0]!.afterMs).toBeLessThan(8_000);
+    },
+  );
+}
 
 it("each side of a split is saved into a directory of its own, and neither replaces the other", async () => {
   await begin({ nodes: 5 });

@@ -131,7 +131,7 @@ it("a backup's cursor has only the last drops, and so a node that has missed one
 });
 
 it("a cluster whose buckets fill a message refuses a further one until one is dropped", {
-  timeout: 120_000,
+  tags: "long",
 }, async () => {
   scenario = await Scenario.begin({ nodes: 1 });
   // With the bucket of the story, these count as just over 8 MB.

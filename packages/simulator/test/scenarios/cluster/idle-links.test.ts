@@ -11,6 +11,7 @@ import {
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { Scenario, type ScenarioOptions } from "../../../src/scenario/scenario.ts";
+import { longIf } from "../../long-if.ts";
 
 let scenario: Scenario;
 let heartbeats: number;
@@ -176,7 +177,7 @@ describe("with nine of nineteen nodes gone", () => {
     expect(living.filter((id) => down.has(`${id} n19`))).toEqual([]);
   });
 
-  it("all links are up two seconds after a cut has healed", async () => {
+  it("all links are up two seconds after a cut has healed", { tags: "long" }, async () => {
     // Three times, because SWIM's own attempt to reconnect may come just in time.
     for (let cuts = 0; cuts < 3; cuts++) {
       scenario.splitNetwork(living, gone);
@@ -190,36 +191,40 @@ describe("with nine of nineteen nodes gone", () => {
   });
 });
 
-describe.each([4, 12])(
-  "after a firewall has forgotten the idle connections to %i nodes",
-  (nodes) => {
-    const CALLS: Record<string, (store: Store, key: string) => Promise<unknown>> = {
-      get: (store, key) => store.bucket("story").get(key),
-      put: (store, key) => store.bucket("story").put(key, 1, "unseen"),
-      "linearizable put": (store, key) => store.bucket("cas", { mode: "linearizable" }).put(key, 1),
-      increment: (store, key) => store.bucket("sums", { type: counter() }).increment(key),
-      lock: async (store, key) => (await store.lock(key, { waitMs: 0 })).release(),
-      listing: async (store) => {
-        for await (const _ of store.bucket("story").keys());
-      },
-    };
+for (const nodes of [4, 12]) {
+  describe(
+    `after a firewall has forgotten the idle connections to ${nodes} nodes`,
+    longIf(nodes > 4),
+    () => {
+      const CALLS: Record<string, (store: Store, key: string) => Promise<unknown>> = {
+        get: (store, key) => store.bucket("story").get(key),
+        put: (store, key) => store.bucket("story").put(key, 1, "unseen"),
+        "linearizable put": (store, key) =>
+          store.bucket("cas", { mode: "linearizable" }).put(key, 1),
+        increment: (store, key) => store.bucket("sums", { type: counter() }).increment(key),
+        lock: async (store, key) => (await store.lock(key, { waitMs: 0 })).release(),
+        listing: async (store) => {
+          for await (const _ of store.bucket("story").keys());
+        },
+      };
 
-    it.each(Object.keys(CALLS))(
-      "the first %s succeeds within the default timeout",
-      async (kind) => {
-        await begin({ nodes });
-        const store = await idleStore();
-        await until(CALLS[kind]!(store, "k"));
-        for (const key of ["a", "b", "c"]) {
-          await scenario.run(10_000);
-          for (let i = 1; i <= nodes; i++)
-            scenario.world.network.hang("app", scenario.machine(`n${i}`).clientAddress);
-          const beganMs = scenario.world.time.monotonicMs();
-          await until(CALLS[kind]!(store, key));
-          expect(scenario.world.time.monotonicMs() - beganMs).toBeGreaterThan(2_000);
-          expect(scenario.world.time.monotonicMs() - beganMs).toBeLessThan(4_000);
-        }
-      },
-    );
-  },
-);
+      it.each(Object.keys(CALLS))(
+        "the first %s succeeds within the default timeout",
+        async (kind) => {
+          await begin({ nodes });
+          const store = await idleStore();
+          await until(CALLS[kind]!(store, "k"));
+          for (const key of ["a", "b", "c"]) {
+            await scenario.run(10_000);
+            for (let i = 1; i <= nodes; i++)
+              scenario.world.network.hang("app", scenario.machine(`n${i}`).clientAddress);
+            const beganMs = scenario.world.time.monotonicMs();
+            await until(CALLS[kind]!(store, key));
+            expect(scenario.world.time.monotonicMs() - beganMs).toBeGreaterThan(2_000);
+            expect(scenario.world.time.monotonicMs() - beganMs).toBeLessThan(4_000);
+          }
+        },
+      );
+    },
+  );
+}

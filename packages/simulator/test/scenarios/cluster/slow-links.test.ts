@@ -10,6 +10,7 @@ import {
 import { afterEach, describe, expect, it } from "vitest";
 import { createBucket } from "../../../src/clients/create-bucket.ts";
 import { Scenario, type ScenarioOptions } from "../../../src/scenario/scenario.ts";
+import { longIf } from "../../long-if.ts";
 import { backUp } from "../backup/back-up.ts";
 import { weigh } from "../weigh.ts";
 
@@ -88,98 +89,116 @@ async function join(id: NodeId): Promise<void> {
 }
 const isStable = (): boolean => scenario.cluster.ring.record.phase === "stable";
 
-describe.each([40_000, 1_000_000])("values of %i bytes cross a slow link", (valueBytes) => {
-  const keys = BYTES / valueBytes;
-  const KINDS = [
-    { kind: "rows", isLinearizable: false },
-    { kind: "linearizable keys", isLinearizable: true },
-  ];
+for (const valueBytes of [40_000, 1_000_000]) {
+  describe(
+    `values of ${valueBytes} bytes cross a slow link`,
+    longIf(valueBytes < 1_000_000),
+    () => {
+      const keys = BYTES / valueBytes;
+      const KINDS = [
+        { kind: "rows", isLinearizable: false },
+        { kind: "linearizable keys", isLinearizable: true },
+      ];
 
-  it.each(KINDS)("in a join, as $kind", async ({ isLinearizable }) => {
-    await fill(await begin({ nodes: 4, owners: 3 }, isLinearizable), valueBytes);
-    narrow(THREE, ["n4"]);
-    await join("n4");
-    const tookMs = await until(isStable);
-    expectHalfTheSpeed((await keysAt("n4")) * valueBytes, tookMs);
-  });
+      it.each(KINDS)("in a join, as $kind", async ({ isLinearizable }) => {
+        await fill(await begin({ nodes: 4, owners: 3 }, isLinearizable), valueBytes);
+        narrow(THREE, ["n4"]);
+        await join("n4");
+        const tookMs = await until(isStable);
+        expectHalfTheSpeed((await keysAt("n4")) * valueBytes, tookMs);
+      });
 
-  it.each(KINDS)("in the recovery of a lost disk, as $kind", async ({ isLinearizable }) => {
-    await fill(await begin({ nodes: 3 }, isLinearizable), valueBytes);
-    scenario.crash("n3");
-    scenario.machine("n3").wipe();
-    narrow(["n1", "n2"], ["n3"]);
-    await scenario.start("n3");
-    const isWhole = async () =>
-      (await keysAt("n3")) === keys && (await done(scenario.cluster.isWhole()));
-    expectHalfTheSpeed(BYTES, await until(isWhole));
-  });
+      it.each(KINDS)(
+        "in the recovery of a lost disk, as $kind",
+        { tags: "long" },
+        async ({ isLinearizable }) => {
+          await fill(await begin({ nodes: 3 }, isLinearizable), valueBytes);
+          scenario.crash("n3");
+          scenario.machine("n3").wipe();
+          narrow(["n1", "n2"], ["n3"]);
+          await scenario.start("n3");
+          const isWhole = async () =>
+            (await keysAt("n3")) === keys && (await done(scenario.cluster.isWhole()));
+          expectHalfTheSpeed(BYTES, await until(isWhole));
+        },
+      );
 
-  it("as hints", async () => {
-    const bucket = await begin({ nodes: 3 });
-    scenario.crash("n3");
-    await fill(bucket, valueBytes);
-    narrow(["n1", "n2"], ["n3"]);
-    await scenario.start("n3");
-    expectHalfTheSpeed(BYTES, await until(async () => (await keysAt("n3")) === keys));
-  });
+      it("as hints", async () => {
+        const bucket = await begin({ nodes: 3 });
+        scenario.crash("n3");
+        await fill(bucket, valueBytes);
+        narrow(["n1", "n2"], ["n3"]);
+        await scenario.start("n3");
+        expectHalfTheSpeed(BYTES, await until(async () => (await keysAt("n3")) === keys));
+      });
 
-  it.each(KINDS)(
-    "in a repair that all nodes begin at once, as $kind",
-    async ({ isLinearizable }) => {
-      const bucket = await begin({ nodes: 3, hintBytesMax: 0, partitions: 128 }, isLinearizable);
-      scenario.crash("n3");
-      await fill(bucket, valueBytes);
-      narrow(["n1", "n2"], ["n3"]);
-      await scenario.start("n3");
-      await scenario.run(1_000);
-      await done(node("n1").operators.repairs.begin(create(RepairRequestSchema)));
-      expectHalfTheSpeed(BYTES, await until(async () => (await keysAt("n3")) === keys));
+      it.each(KINDS)(
+        "in a repair that all nodes begin at once, as $kind",
+        async ({ isLinearizable }) => {
+          const bucket = await begin(
+            { nodes: 3, hintBytesMax: 0, partitions: 128 },
+            isLinearizable,
+          );
+          scenario.crash("n3");
+          await fill(bucket, valueBytes);
+          narrow(["n1", "n2"], ["n3"]);
+          await scenario.start("n3");
+          await scenario.run(1_000);
+          await done(node("n1").operators.repairs.begin(create(RepairRequestSchema)));
+          expectHalfTheSpeed(BYTES, await until(async () => (await keysAt("n3")) === keys));
+        },
+      );
+
+      it.each([
+        { way: "hints", hintBytesMax: 256 << 20 },
+        { way: "a repair", hintBytesMax: 0 },
+      ])("between regions, in $way", { tags: "long" }, async ({ hintBytesMax }) => {
+        const bucket = await begin({ regions: { eu: 3, us: 3 }, hintBytesMax });
+        scenario.cutRegion("us");
+        await scenario.run(10_000);
+        await fill(bucket, valueBytes);
+        const far = ["us1", "us2", "us3"];
+        narrow(["eu1", "eu2", "eu3"], far);
+        scenario.heal();
+        const hasAll = async (): Promise<boolean> => {
+          for (const id of far) if ((await keysAt(id)) < keys) return false;
+          return true;
+        };
+        expectHalfTheSpeed(BYTES, await until(hasAll));
+      });
+
+      it.each(KINDS)(
+        "in a backup and its restore, as $kind",
+        { tags: "long" },
+        async ({ isLinearizable }) => {
+          await fill(await begin({ nodes: 4, owners: 3 }, isLinearizable), valueBytes);
+          narrow(THREE, ["n4"]);
+          let beganMs = nowMs();
+          const { rows, gaps } = await backUp(scenario, "n4");
+          expect([rows.length, gaps]).toEqual([keys, {}]);
+          expectHalfTheSpeed(BYTES, nowMs() - beganMs);
+          scenario.close();
+
+          await begin({ nodes: 4, owners: 3 }, isLinearizable);
+          narrow(THREE, ["n4"]);
+          beganMs = nowMs();
+          // As much as the command has under way at a time.
+          const atOnce = Math.max(8, 2_000_000 / valueBytes);
+          for (let at = 0; at < rows.length; at += atOnce) {
+            const request = create(RestoreRowsRequestSchema, { rows: rows.slice(at, at + atOnce) });
+            const answer = await done(node("n4").operators.clusterBackup.restore(request, 30_000));
+            expect(isFailure(answer) && answer.message).toBe(false);
+          }
+          await until(
+            async () =>
+              (await keysAt("n1")) + (await keysAt("n2")) + (await keysAt("n3")) === 3 * keys,
+          );
+          expectHalfTheSpeed(3 * BYTES, nowMs() - beganMs);
+        },
+      );
     },
   );
-
-  it.each([
-    { way: "hints", hintBytesMax: 256 << 20 },
-    { way: "a repair", hintBytesMax: 0 },
-  ])("between regions, in $way", async ({ hintBytesMax }) => {
-    const bucket = await begin({ regions: { eu: 3, us: 3 }, hintBytesMax });
-    scenario.cutRegion("us");
-    await scenario.run(10_000);
-    await fill(bucket, valueBytes);
-    const far = ["us1", "us2", "us3"];
-    narrow(["eu1", "eu2", "eu3"], far);
-    scenario.heal();
-    const hasAll = async (): Promise<boolean> => {
-      for (const id of far) if ((await keysAt(id)) < keys) return false;
-      return true;
-    };
-    expectHalfTheSpeed(BYTES, await until(hasAll));
-  });
-
-  it.each(KINDS)("in a backup and its restore, as $kind", async ({ isLinearizable }) => {
-    await fill(await begin({ nodes: 4, owners: 3 }, isLinearizable), valueBytes);
-    narrow(THREE, ["n4"]);
-    let beganMs = nowMs();
-    const { rows, gaps } = await backUp(scenario, "n4");
-    expect([rows.length, gaps]).toEqual([keys, {}]);
-    expectHalfTheSpeed(BYTES, nowMs() - beganMs);
-    scenario.close();
-
-    await begin({ nodes: 4, owners: 3 }, isLinearizable);
-    narrow(THREE, ["n4"]);
-    beganMs = nowMs();
-    // As much as the command has under way at a time.
-    const atOnce = Math.max(8, 2_000_000 / valueBytes);
-    for (let at = 0; at < rows.length; at += atOnce) {
-      const request = create(RestoreRowsRequestSchema, { rows: rows.slice(at, at + atOnce) });
-      const answer = await done(node("n4").operators.clusterBackup.restore(request, 30_000));
-      expect(isFailure(answer) && answer.message).toBe(false);
-    }
-    await until(
-      async () => (await keysAt("n1")) + (await keysAt("n2")) + (await keysAt("n3")) === 3 * keys,
-    );
-    expectHalfTheSpeed(3 * BYTES, nowMs() - beganMs);
-  });
-});
+}
 
 it("clients of a node that joins over a slow link wait less than a second", async () => {
   await fill(await begin({ nodes: 4, owners: 3, timeoutMs: 5_000 }), 10_000);
@@ -222,7 +241,9 @@ it("an idle session carries a value that takes longer than it may be silent", as
   });
 });
 
-it("a fast link with a round trip of 200 ms is filled within seconds", async () => {
+it("a fast link with a round trip of 200 ms is filled within seconds", {
+  tags: "long",
+}, async () => {
   await fill(await begin({ nodes: 4, owners: 3 }), 500_000, 64_000_000);
   for (const id of THREE) {
     scenario.world.network.delay(id, "n4", 100);

@@ -30,7 +30,9 @@ it("a node that stops in good order does not wake the links between the others",
   expect(senders["heartbeat"]?.length ?? 0).toBeLessThan(OWNERS ** 2);
 });
 
-it("after a long rest, the owners do not all try at once to give a new disk its vote", async () => {
+it("after a long rest, the owners do not all try at once to give a new disk its vote", {
+  tags: "long",
+}, async () => {
   await begin(45_000);
   const machine = scenario.machine("n7");
   machine.crash();
@@ -42,7 +44,9 @@ it("after a long rest, the owners do not all try at once to give a new disk its 
   expect(new Set(senders["register"]).size).toBeLessThanOrEqual(OWNERS / 4);
 });
 
-it("during a long join, a node exchanges buckets with about two others a second", async () => {
+it("during a long join, a node exchanges buckets with about two others a second", {
+  tags: "long",
+}, async () => {
   await begin(0);
   const nodes = [{ id: "n21", zone: "", weight: 1 }];
   scenario.machine("n21").disk.isFull = true;

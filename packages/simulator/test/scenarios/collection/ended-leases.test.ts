@@ -170,7 +170,9 @@ it("tokens rise after the row has gone, and an old disk does not bring the holde
   });
 });
 
-it("distant nodes remove 2,000 expired keys in a minute, and report them until then", async () => {
+it("distant nodes remove 2,000 expired keys in a minute, and report them until then", {
+  tags: "long",
+}, async () => {
   await begin();
   const sessions = store.bucket("sessions", LINEARIZABLE);
   const names = namesOf(2_000);

@@ -125,7 +125,7 @@ describe.each(["existing keys", "changes"])("among %s", (phase) => {
     expect(attempts.slice(expected.length)).toEqual([1]);
   });
 
-  it("a healthy consumer saves about once for a hundred keys", async () => {
+  it("a healthy consumer saves about once for a hundred keys", { tags: "long" }, async () => {
     await write(names(500));
     puts = 0;
     expect(await run(undefined, { ttlMs: 60_000 })).toHaveLength(500);

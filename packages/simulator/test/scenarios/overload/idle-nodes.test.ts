@@ -16,7 +16,9 @@ function heldBack({ scenario }: Programs): unknown[] {
   ]);
 }
 
-it("after the loss of the near site, puts only take the round trip to the far one", async () => {
+it("after the loss of the near site, puts only take the round trip to the far one", {
+  tags: "long",
+}, async () => {
   const run = await Programs.begin((a, b) => (a === "n3" || b === "n3" ? 150 : 10));
   const crowd = await run.start(4, MIXES.put);
   await run.done(run.offer(crowd, MIXES.put, 1_000, 0.5));
@@ -36,7 +38,7 @@ it("when the disks turn slow, puts only wait for their syncs", async () => {
   expect(outcomes.latencyMs(0.5)).toBeLessThan(500);
 });
 
-it("one sync that stalls makes no node busy", async () => {
+it("one sync that stalls makes no node busy", { tags: "long" }, async () => {
   const run = await Programs.begin();
   const [crowd, cache] = [await run.start(4, MIXES.put), await run.start(1, MIXES.put)];
   const offered = Promise.all([
@@ -63,7 +65,9 @@ it("gets that need another site and gets that need none do not hold each other u
   expect(quick.latencyMs(0.5)).toBeLessThan(10);
 });
 
-it("a burst of transfers between distant sites takes only their round trips", async () => {
+it("a burst of transfers between distant sites takes only their round trips", {
+  tags: "long",
+}, async () => {
   const run = await Programs.begin(() => 150);
   let accounts = 0;
   const transfer = (store: Store) => {

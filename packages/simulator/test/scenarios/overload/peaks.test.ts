@@ -40,7 +40,9 @@ it("many clients are served again soon after a peak", async () => {
   expect(later.failures).toEqual({});
 });
 
-it("functions that connect, write and close do not starve the clients that stay", async () => {
+it("functions that connect, write and close do not starve the clients that stay", {
+  tags: "long",
+}, async () => {
   const run = await Programs.begin();
   const { world } = run.scenario;
   const servers = await run.start(4, MIXES.put);
@@ -63,7 +65,9 @@ it("functions that connect, write and close do not starve the clients that stay"
   expect(served.failures).toEqual({});
 });
 
-it("puts that begin while all nodes are down are seldom in doubt, although the nodes come back cold", async () => {
+it("puts that begin while all nodes are down are seldom in doubt, although the nodes come back cold", {
+  tags: "long",
+}, async () => {
   const run = await Programs.begin();
   const { world, cluster } = run.scenario;
   const crowd = await run.start(32, MIXES.put);

@@ -3,7 +3,9 @@ import { expect, it, onTestFinished } from "vitest";
 import { Crowd } from "../../../src/clients/crowds/crowd.ts";
 import { CrowdCase } from "../../crowds/crowd-case.ts";
 
-it("a node that waits for busier replicas does not starve the linearizable keys that it coordinates", async () => {
+it("a node that waits for busier replicas does not starve the linearizable keys that it coordinates", {
+  tags: "long",
+}, async () => {
   const options = { calls: "linearizable", clients: 32, timeoutMs: 5_000, slowdown: 4 } as const;
   const run = await CrowdCase.begin(options);
   onTestFinished(() => run.close());

@@ -5,6 +5,7 @@ import type { CallMix } from "../../../src/clients/crowds/crowd.ts";
 import { bytesOnWire } from "../../../src/world/through-wire.ts";
 import { MIXES } from "../../crowds/calls.ts";
 import { Programs } from "../../crowds/programs.ts";
+import { longIf } from "../../long-if.ts";
 
 const PHOTO = "x".repeat(256 << 10);
 const LINK_BYTES = 2_500_000;
@@ -39,19 +40,22 @@ async function begin(large: CallMix) {
 }
 
 // While the link has a pause, a linearizable put is forwarded over it. Small puts may then wait for a moment.
-it.each([
+for (const [mode, usualMs] of [
   ["lww", 50],
   ["linearizable", 200],
-] as const)(
-  "a thin link to a replica that no quorum needs holds up no put beside large %s ones",
-  async (mode, usualMs) => {
-    const { offer } = await begin(photos(mode));
-    await offer(12, 1);
-    const [small, large] = await offer(12, 3);
-    expect([small.failures, large.failures]).toEqual([{}, {}]);
-    expect(small.latencyMs(0.9)).toBeLessThan(usualMs);
-  },
-);
+] as const) {
+  it(
+    `a thin link to a replica that no quorum needs holds up no put beside large ${mode} ones`,
+    longIf(mode !== "lww"),
+    async () => {
+      const { offer } = await begin(photos(mode));
+      await offer(12, 1);
+      const [small, large] = await offer(12, 3);
+      expect([small.failures, large.failures]).toEqual([{}, {}]);
+      expect(small.latencyMs(0.9)).toBeLessThan(usualMs);
+    },
+  );
+}
 
 it("the copies that a thin link cannot carry become hints, which arrive later", async () => {
   const { run, link, offer } = await begin(photos("lww"));

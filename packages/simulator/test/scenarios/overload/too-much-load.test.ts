@@ -1,10 +1,11 @@
-// A crowd asks for three times what the nodes can do. The nodes are ten times slower than real ones.
+// A crowd asks for three times what the nodes can do. The nodes are 10 or 20 times slower than real ones.
 import { afterEach, expect, it, vi } from "vitest";
 import { LinearizableKvClient } from "../../../../client/dist/messages/linearizable-kv-client.js";
 import { PeerHealth } from "../../../../peer-session/dist/peer-health.js";
 import { Crowd } from "../../../src/clients/crowds/crowd.ts";
 import { MIXES } from "../../crowds/calls.ts";
 import { CrowdCase, type CrowdCaseOptions } from "../../crowds/crowd-case.ts";
+import { longIf } from "../../long-if.ts";
 
 let run: CrowdCase;
 afterEach(() => {
@@ -20,7 +21,7 @@ async function begin(options: Partial<CrowdCaseOptions> = {}): Promise<void> {
     calls: "put",
     clients: 8,
     timeoutMs: 5_000,
-    slowdown: 10,
+    slowdown: 20,
     ...options,
   });
 }
@@ -36,40 +37,47 @@ function parts(name: string) {
   };
 }
 
-it.each(["put", "linearizable"] as const)(
-  "load alone ends no session, makes no node late or suspect, and leaves no hints: %s",
-  async (calls) => {
-    const seen = new Set<string>();
-    let sent = 0;
-    await begin({
-      calls,
-      onEvent: (_, { type }) => seen.add(type),
-      onMessage: ({ work, from }) => {
-        seen.add(work);
-        if (work === "client" && from.startsWith("app")) sent++;
-      },
-    });
-    seen.clear();
-    sent = 0;
-    const verdicts = vi.spyOn(PeerHealth.prototype, "judge");
-    const ends = vi.spyOn(PeerHealth.prototype, "sessionEnded");
-    const outcomes = await done(flood(8));
-    await done(run.crowd.drain());
-    expect(outcomes.failures["OVERLOADED"]).toBeGreaterThan(8 * run.capacity);
-    // The SDKs refuse the surplus themselves.
-    expect(sent).toBeLessThan(1.15 * (outcomes.calls - outcomes.failures["OVERLOADED"]!));
-    expect(outcomes.shareInDoubt).toBeLessThan(0.005);
-    expect(outcomes.successRate(2)).toBeGreaterThan(0.85 * run.capacity);
-    expect(["member", "circuit", "hint"].filter((each) => seen.has(each))).toEqual([]);
-    expect(verdicts.mock.results.filter(({ value }) => value)).toEqual([]);
-    expect(ends).not.toHaveBeenCalled();
-  },
-);
+for (const [calls, slowdown] of [
+  ["put", 20],
+  ["linearizable", 10],
+] as const) {
+  it(
+    `load alone ends no session, makes no node late or suspect, and leaves no hints: ${calls}`,
+    longIf(calls !== "put"),
+    async () => {
+      const seen = new Set<string>();
+      let sent = 0;
+      await begin({
+        calls,
+        slowdown,
+        onEvent: (_, { type }) => seen.add(type),
+        onMessage: ({ work, from }) => {
+          seen.add(work);
+          if (work === "client" && from.startsWith("app")) sent++;
+        },
+      });
+      seen.clear();
+      sent = 0;
+      const verdicts = vi.spyOn(PeerHealth.prototype, "judge");
+      const ends = vi.spyOn(PeerHealth.prototype, "sessionEnded");
+      const outcomes = await done(flood(8));
+      await done(run.crowd.drain());
+      expect(outcomes.failures["OVERLOADED"]).toBeGreaterThan(8 * run.capacity);
+      // The SDKs refuse the surplus themselves.
+      expect(sent).toBeLessThan(1.15 * (outcomes.calls - outcomes.failures["OVERLOADED"]!));
+      expect(outcomes.shareInDoubt).toBeLessThan(0.005);
+      expect(outcomes.successRate(2)).toBeGreaterThan(0.85 * run.capacity);
+      expect(["member", "circuit", "hint"].filter((each) => seen.has(each))).toEqual([]);
+      expect(verdicts.mock.results.filter(({ value }) => value)).toEqual([]);
+      expect(ends).not.toHaveBeenCalled();
+    },
+  );
+}
 
 it("busy nodes have time for the linearizable puts that other nodes coordinate", async () => {
   // Without the ring, as behind a load balancer, most writes come to a node that must forward them.
   vi.spyOn(LinearizableKvClient.prototype, "goesDirect").mockReturnValue(false);
-  await begin({ calls: "linearizable", timeoutMs: 1_500, slowdown: 20 });
+  await begin({ calls: "linearizable", timeoutMs: 1_500 });
   const outcomes = await done(flood(6));
   await done(run.crowd.drain());
   // Seeds give 0.2 to 1 %, which are a few writes.
@@ -82,7 +90,6 @@ it("a node that is no primary gets no calls, which it would forward past the que
   await begin({
     nodes: 4,
     timeoutMs: 2_000,
-    slowdown: 20,
     onMessage: ({ work }) => void (work === "forward" && calls++),
   });
   calls = 0;
@@ -109,7 +116,7 @@ it("a frozen node is passed while the other two are busy", async () => {
 });
 
 it("a lock is renewed and a consumer keeps its place in a program whose calls are refused", async () => {
-  await begin({ calls: "linearizable" });
+  await begin({ calls: "linearizable", slowdown: 10 });
   const store = run.crowd.stores[0]!;
   const jobs = store.bucket<number>("jobs", { mode: "lww" });
   await done(jobs.put("first", 0));
@@ -163,10 +170,14 @@ it("no call fails when all nodes pause for two seconds under the usual load", as
   expect(events).not.toContain("circuit");
 });
 
-it.each(["put", "linearizable"] as const)("a single node keeps its capacity: %s", async (calls) => {
-  await begin({ calls, nodes: 1, replicasDefault: 1, slowdown: 20 });
-  const outcomes = await done(flood(6));
-  await done(run.crowd.drain());
-  expect(outcomes.shareInDoubt).toBeLessThan(0.005);
-  expect(outcomes.successRate(2)).toBeGreaterThan(0.85 * run.capacity);
-});
+it.each(["put", "linearizable"] as const)(
+  "a single node keeps its capacity: %s",
+  { tags: "long" },
+  async (calls) => {
+    await begin({ calls, nodes: 1, replicasDefault: 1 });
+    const outcomes = await done(flood(6));
+    await done(run.crowd.drain());
+    expect(outcomes.shareInDoubt).toBeLessThan(0.005);
+    expect(outcomes.successRate(2)).toBeGreaterThan(0.85 * run.capacity);
+  },
+);

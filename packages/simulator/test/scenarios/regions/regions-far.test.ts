@@ -152,7 +152,9 @@ it("a client connects to a far node, and one fails over to the far region", asyn
   expect(await done(notes(us).get("k"))).toMatchObject({ value: "a" });
 });
 
-it("after a cut, hints and repair arrive, and a deleted key is collected", async () => {
+it("after a cut, hints and repair arrive, and a deleted key is collected", {
+  tags: "long",
+}, async () => {
   const { eu } = await begin({ collection: { graceMs: 0, intervalMs: 5_000 } });
   await done(notes(eu).put("gone", "x", EACH));
   s.cutRegion("us");
@@ -170,7 +172,7 @@ it("after a cut, hints and repair arrive, and a deleted key is collected", async
     expect(await done(node.stats())).toMatchObject({ recoveringPartitions: [] });
 });
 
-it("a far region joins a cluster of one region, which then leaves", async () => {
+it("a far region joins a cluster of one region, which then leaves", { tags: "long" }, async () => {
   await begin({ regions: { eu: 3 }, spares: { us: 3 } });
   expect(await s.via("us1").put("k", "x")).toMatchObject({ outcome: "ok" });
   const operator = operatorAt(s, "us1");

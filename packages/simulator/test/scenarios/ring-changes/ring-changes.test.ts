@@ -241,7 +241,9 @@ it("partitions without data cost a ring change no calls of their own", async () 
   expect(await scenario.settle()).toEqual([]);
 });
 
-it("while a change waits, one owner asks for the reports, and the others only now and then", async () => {
+it("while a change waits, one owner asks for the reports, and the others only now and then", {
+  tags: "long",
+}, async () => {
   const asked = new Map<string, number>();
   const scenario = await Scenario.begin({
     nodes: 6,

@@ -34,7 +34,7 @@ async function advised(call: Promise<unknown>, advice: string): Promise<void> {
   });
 }
 
-it("one feed too many can be enabled when another is disabled", async () => {
+it("one feed too many can be enabled when another is disabled", { tags: "long" }, async () => {
   await begin();
   for (let i = 0; i < 100; i++) await done(last(`b${i}`).enableFeed());
   await advised(last().enableFeed(), "at most 100 feeds: disable another one");

@@ -8,6 +8,7 @@ import {
 import { afterEach, describe, expect, it } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { Scenario } from "../../../src/scenario/scenario.ts";
+import { longIf } from "../../long-if.ts";
 
 /** 5 Mbit/s. */
 const THIN = 625_000;
@@ -86,80 +87,83 @@ async function sparingLink<T>(bytes: number, work: Promise<T>): Promise<T> {
   return result;
 }
 
-describe.each([100_000, LARGE])("values of %i bytes cross a thin link", (bytes) => {
-  const keys = keysOf(Math.round((COUNT * LARGE) / bytes));
-  const total = keys.length * bytes;
+for (const bytes of [100_000, LARGE]) {
+  describe(`values of ${bytes} bytes cross a thin link`, longIf(bytes < LARGE), () => {
+    const keys = keysOf(Math.round((COUNT * LARGE) / bytes));
+    const total = keys.length * bytes;
 
-  it("in putMany and getMany", async () => {
-    const files = filesOf((await begin()).far);
-    await fillingLink(total, files.putMany(entriesOf(keys, bytes)));
-    const reads = await fillingLink(total, files.getMany(keys));
-    expect([...reads.values()].map((read) => read.kind === "value" && read.value.length)).toEqual(
-      keys.map(() => bytes),
-    );
-  });
+    it("in putMany and getMany", async () => {
+      const files = filesOf((await begin()).far);
+      await fillingLink(total, files.putMany(entriesOf(keys, bytes)));
+      const reads = await fillingLink(total, files.getMany(keys));
+      expect([...reads.values()].map((read) => read.kind === "value" && read.value.length)).toEqual(
+        keys.map(() => bytes),
+      );
+    });
 
-  it("in a listing, but not for its keys or for clear", async () => {
-    const { near, far } = await begin();
-    await done(filesOf(near).putMany(entriesOf(keys, bytes)));
-    expect(await fillingLink(total, countOf(filesOf(far).entries()))).toBe(keys.length);
-    expect(await sparingLink(total, countOf(filesOf(far).keys()))).toBe(keys.length);
-    expect(await sparingLink(total, filesOf(far).clear())).toBe(keys.length);
-  });
+    it("in a listing, but not for its keys or for clear", async () => {
+      const { near, far } = await begin();
+      await done(filesOf(near).putMany(entriesOf(keys, bytes)));
+      expect(await fillingLink(total, countOf(filesOf(far).entries()))).toBe(keys.length);
+      expect(await sparingLink(total, countOf(filesOf(far).keys()))).toBe(keys.length);
+      expect(await sparingLink(total, filesOf(far).clear())).toBe(keys.length);
+    });
 
-  it("in a listing of many groups", async () => {
-    const { near, far } = await begin();
-    const entries = entriesOf(keys, bytes).map((entry) => ({ ...entry, group: entry.key }));
-    await done(filesOf(near).putMany(entries));
-    expect(await fillingLink(total, countOf(filesOf(far).entries()))).toBe(keys.length);
-  });
+    it("in a listing of many groups", { tags: "long" }, async () => {
+      const { near, far } = await begin();
+      const entries = entriesOf(keys, bytes).map((entry) => ({ ...entry, group: entry.key }));
+      await done(filesOf(near).putMany(entries));
+      expect(await fillingLink(total, countOf(filesOf(far).entries()))).toBe(keys.length);
+    });
 
-  it("in the pages of a group", async () => {
-    const { near, far } = await begin();
-    await done(filesOf(near).group("g").putMany(entriesOf(keys, bytes)));
-    const group = filesOf(far).group("g");
-    expect(await fillingLink(total, countOf(group.entries()))).toBe(keys.length);
-    const page = await fillingLink(total, group.range({ limit: 1_000 }));
-    expect(page.entries).toHaveLength(keys.length);
-  });
+    it("in the pages of a group", { tags: "long" }, async () => {
+      const { near, far } = await begin();
+      await done(filesOf(near).group("g").putMany(entriesOf(keys, bytes)));
+      const group = filesOf(far).group("g");
+      expect(await fillingLink(total, countOf(group.entries()))).toBe(keys.length);
+      const page = await fillingLink(total, group.range({ limit: 1_000 }));
+      expect(page.entries).toHaveLength(keys.length);
+    });
 
-  it("in a query", async () => {
-    const { near, far } = await begin();
-    const options = { mode: "lww", indexes: { byKind: ["kind"] } } as const;
-    const docsOf = (store: Store) => store.bucket<{ kind: string; text: string }>("docs", options);
-    const value = { kind: "a", text: "x".repeat(bytes - 30) };
-    await done(docsOf(near).putMany(keys.map((key) => ({ key, value }))));
-    await done(docsOf(near).index("byKind").ready());
-    const index = docsOf(far).index("byKind");
-    for (const monotonic of [false, true]) {
-      const found = countOf(index.entries({ equals: ["a"], monotonic }));
-      expect(await fillingLink(total, found)).toBe(keys.length);
-    }
-  });
-
-  it("in a feed", async () => {
-    const { near, far } = await begin();
-    await done(filesOf(near).enableFeed());
-    const cursor = await done(filesOf(near).feedCursor());
-    await done(filesOf(near).putMany(entriesOf(keys, bytes)));
-    const seen = new Set<string>();
-    const follow = async (): Promise<void> => {
-      for await (const { entries } of filesOf(far).feed({ cursor })) {
-        for (const { key } of entries) seen.add(key);
-        if (seen.size === keys.length) return;
+    it("in a query", { tags: "long" }, async () => {
+      const { near, far } = await begin();
+      const options = { mode: "lww", indexes: { byKind: ["kind"] } } as const;
+      const docsOf = (store: Store) =>
+        store.bucket<{ kind: string; text: string }>("docs", options);
+      const value = { kind: "a", text: "x".repeat(bytes - 30) };
+      await done(docsOf(near).putMany(keys.map((key) => ({ key, value }))));
+      await done(docsOf(near).index("byKind").ready());
+      const index = docsOf(far).index("byKind");
+      for (const monotonic of [false, true]) {
+        const found = countOf(index.entries({ equals: ["a"], monotonic }));
+        expect(await fillingLink(total, found)).toBe(keys.length);
       }
-    };
-    await fillingLink(total, follow(), 0.25);
-  });
+    });
 
-  it("when writes read them first", async () => {
-    const { near, far } = await begin();
-    const mergedOf = (store: Store) =>
-      store.bucket("merged", { encoding: "bytes", merge: (a) => a });
-    await done(mergedOf(near).putMany(entriesOf(keys, bytes)));
-    await fillingLink(total, mergedOf(far).deleteMany(keys), 0.5);
+    it("in a feed", async () => {
+      const { near, far } = await begin();
+      await done(filesOf(near).enableFeed());
+      const cursor = await done(filesOf(near).feedCursor());
+      await done(filesOf(near).putMany(entriesOf(keys, bytes)));
+      const seen = new Set<string>();
+      const follow = async (): Promise<void> => {
+        for await (const { entries } of filesOf(far).feed({ cursor })) {
+          for (const { key } of entries) seen.add(key);
+          if (seen.size === keys.length) return;
+        }
+      };
+      await fillingLink(total, follow(), 0.25);
+    });
+
+    it("when writes read them first", async () => {
+      const { near, far } = await begin();
+      const mergedOf = (store: Store) =>
+        store.bucket("merged", { encoding: "bytes", merge: (a) => a });
+      await done(mergedOf(near).putMany(entriesOf(keys, bytes)));
+      await fillingLink(total, mergedOf(far).deleteMany(keys), 0.5);
+    });
   });
-});
+}
 
 describe("large values that follow many small ones", () => {
   const [small, large] = [keysOf(1_000, "small"), keysOf(60, "large")];

@@ -72,7 +72,9 @@ it("all puts succeed if a node of each cell crashes during its turn", async () =
   expect(all.length).toBeGreaterThan(96 * 6);
 });
 
-it("turns keep the frames and commits of a request few among nine congested nodes", async () => {
+it("turns keep the frames and commits of a request few among nine congested nodes", {
+  tags: "long",
+}, async () => {
   // The load is short, so the ratios vary with the seed. Without turns, both ratios of frames are above 4.
   const load = { seed: 5, rounds: 10, slowdown: SLOWDOWN.congested };
   const three = await requestCosts({ nodes: 3, ...load });

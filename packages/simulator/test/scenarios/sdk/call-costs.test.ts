@@ -153,18 +153,22 @@ test.each([
   ["get", 64, [4.3, 2.4, 0.001]],
   ["linearizable", 1, [6.15, 1.2, 0.14]],
   ["linearizable", 64, [6.2, 2.6, 0.15]],
-] as const)("64 calls in flight: %s from %i clients", async (name, clients, limits) => {
-  const count = await begin(true);
-  const crowd = await Crowd.start({ ...parts("app"), clients });
-  const mix: readonly PreparedCall[] = MIXES[name];
-  await done(mix[0]!.fill?.(crowd.stores[0]!) ?? Promise.resolve());
-  for (const node of scenario.cluster.nodes) node.useProcessor({ slowdown: 1 });
-  await done(crowd.closedLoop(mix, 64, name === "linearizable" ? 3 : 0.5));
-  let calls = 0;
-  const all = await count(async () => {
-    ({ calls } = await done(crowd.closedLoop(mix, 64, 0.5)));
-  });
-  crowd.close();
-  for (const [index, [what, sum]] of Object.entries(all).entries())
-    expect.soft(sum / calls, what).toBeLessThanOrEqual(limits[index]!);
-});
+] as const)(
+  "64 calls in flight: %s from %i clients",
+  { tags: "long" },
+  async (name, clients, limits) => {
+    const count = await begin(true);
+    const crowd = await Crowd.start({ ...parts("app"), clients });
+    const mix: readonly PreparedCall[] = MIXES[name];
+    await done(mix[0]!.fill?.(crowd.stores[0]!) ?? Promise.resolve());
+    for (const node of scenario.cluster.nodes) node.useProcessor({ slowdown: 1 });
+    await done(crowd.closedLoop(mix, 64, name === "linearizable" ? 3 : 0.5));
+    let calls = 0;
+    const all = await count(async () => {
+      ({ calls } = await done(crowd.closedLoop(mix, 64, 0.5)));
+    });
+    crowd.close();
+    for (const [index, [what, sum]] of Object.entries(all).entries())
+      expect.soft(sum / calls, what).toBeLessThanOrEqual(limits[index]!);
+  },
+);

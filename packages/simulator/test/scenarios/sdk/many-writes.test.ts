@@ -196,7 +196,7 @@ describe.each(["lww", "linearizable"])("a long list in a bucket with %s", (mode)
   const open = BUCKETS[mode]!;
   const count = async (): Promise<number> => Object.keys(await valuesOf(open())).length;
 
-  it("shares each commit among more keys than 64 calls can", async () => {
+  it("shares each commit among more keys than 64 calls can", { tags: "long" }, async () => {
     await begin();
     for (const { clientAddress } of scenario.cluster.nodes)
       scenario.world.network.delay("app", clientAddress, 20);

@@ -3,6 +3,7 @@ import type { Store } from "@coterie/client/core";
 import { afterEach, expect, test } from "vitest";
 import { SdkProcess } from "../../../src/clients/sdk-process.ts";
 import { Scenario } from "../../../src/scenario/scenario.ts";
+import { longIf } from "../../long-if.ts";
 import { weigh } from "../weigh.ts";
 
 const MIB = 1 << 20;
@@ -123,17 +124,20 @@ async function coordinators(store: Store, perSecond: number, seconds: number): P
   return (await until(Promise.all(gets))).map(({ receipt }) => receipt.coordinator);
 }
 
-test.each([
+for (const [rate, seconds] of [
   [0.2, 100],
   [80, 5],
   [1_000, 2],
-])(
-  "a client with %d calls a second keeps to the near one of three sites",
-  async (rate, seconds) => {
-    const asked = await coordinators(await begin(THREE_SITES), rate, seconds);
-    expect(asked.filter((id) => id === "n1").length / asked.length).toBeGreaterThan(0.94);
-  },
-);
+] as const) {
+  test(
+    `a client with ${rate} calls a second keeps to the near one of three sites`,
+    longIf(rate !== 80),
+    async () => {
+      const asked = await coordinators(await begin(THREE_SITES), rate, seconds);
+      expect(asked.filter((id) => id === "n1").length / asked.length).toBeGreaterThan(0.94);
+    },
+  );
+}
 
 test("calls of many round trips do not drive a client away from its near node", async () => {
   const far = ["app n2", "app n3", "n1 n2", "n1 n3", "n2 n3"].map((pair) => [pair, 120]);

@@ -19,7 +19,7 @@ const done = <T>(call: Promise<T>): Promise<T> => scenario.world.until(call, 120
 const failure = async (call: Promise<unknown>) => (await done(orError(call))) as CoterieError;
 const namesOf = (count: number, from = 0) => Array.from({ length: count }, (_, i) => `${from + i}`);
 
-it("a record that is full of counters can be deleted", async () => {
+it("a record that is full of counters can be deleted", { tags: "long" }, async () => {
   const views = store.bucket("views", { type: record(counter()) });
   let fields = 0;
   const add = () =>
@@ -28,6 +28,16 @@ it("a record that is full of counters can be deleted", async () => {
     );
   while (!((await failure(add())) instanceof Error)) fields += 1_000;
   expect(fields).toBeGreaterThan(10_000);
+  await done(views.delete("monday"));
+  expect((await done(views.get("monday"))).value).toEqual({});
+});
+
+it("a record with more counters than one request may change can be deleted", async () => {
+  const views = store.bucket("views", { type: record(counter()) });
+  for (let from = 0; from < 4_000; from += 1_000) {
+    const names = namesOf(1_000, from);
+    await done(views.update("monday", (pages) => names.map((name) => pages.at(name).increment())));
+  }
   await done(views.delete("monday"));
   expect((await done(views.get("monday"))).value).toEqual({});
 });

@@ -300,7 +300,7 @@ it("a copy keeps the expiry of each sibling, and what the program has changed in
 });
 
 it("a clear that can never succeed does not advise another one", async () => {
-  expect(await until(cache().clear({ r: 9 }))).toMatchObject({
+  expect(await until(cache().clear({ r: 9 } as never))).toMatchObject({
     code: "INVALID",
     message: expect.not.stringContaining("again"),
   });

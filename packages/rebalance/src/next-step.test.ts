@@ -1,7 +1,7 @@
 import type { NodeId } from "@coterie/core";
 import { type RingRecord, RingView } from "@coterie/hash-ring";
 import { stableRing } from "@coterie/hash-ring/internal";
-import { describe, expect, test } from "vitest";
+import { assert, describe, expect, test } from "vitest";
 import { withoutCells } from "../explore/without-cells.ts";
 import { beginChange, type ChangeRequest } from "./begin-change.ts";
 import { abortChange, pauseChange } from "./change-orders.ts";
@@ -71,7 +71,7 @@ const after = (ring: RingView, reports: RingReports): RingRecord => {
 };
 const blockersOf = (ring: RingView, reports: RingReports): string[] => {
   const step = nextStep(ring, reports);
-  if (step.type !== "wait") throw new Error(`${step.type}, without waiting`);
+  assert(step.type === "wait", `${step.type}, without waiting`);
   return step.blockers.map(({ node, reason }) => `${node}: ${reason}`);
 };
 

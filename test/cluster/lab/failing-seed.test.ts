@@ -12,7 +12,7 @@ const packages = join(import.meta.dirname, "../../../packages");
 /** Plants a bug in the modules that a process loads. The bundled program has none, so the built files are run. */
 function planted(name: string): string {
   const { edits } = MUTATIONS.find((mutation) => mutation.name === name)!;
-  const register = pathToFileURL(join(packages, "simulator/test/mutations/register.mjs")).href;
+  const register = pathToFileURL(join(packages, "simulator/test/mutations/register.ts")).href;
   const script = `process.env.PLANTED_EDITS = ${JSON.stringify(JSON.stringify(edits))};
     await import(${JSON.stringify(register)});`;
   return `data:text/javascript,${encodeURIComponent(script)}`;
@@ -22,7 +22,7 @@ test("a seed that breaks a promise leaves a file that shows the bug, and names t
   const { path: cwd, remove } = temporaryDirectory();
   try {
     const main = join(import.meta.dirname, "../../../apps/cli/dist/main.js");
-    const bug = planted("a replica acknowledges before its commit");
+    const bug = planted("failure-model, a replica confirms a write only when it is on disk");
     const { code, stdout } = await coterie(
       ["--import", bug, main, "simulate", "--seed", "1", "--ops", "20", "--no-minimise"],
       { cwd, program: process.execPath },

@@ -1,59 +1,22 @@
 import { execFile } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
-import { TEST_FLAGS } from "../test-flags.ts";
-import { type Mutation, type ScenarioName, urlOf } from "./mutation.ts";
+import type { Mutation } from "./mutation.ts";
 
-/** What has shown a planted bug. */
-export type Finding =
-  | { readonly by: "seed"; readonly seed: number; readonly checker: string }
-  | { readonly by: "scenario" | "nothing" };
+const root = join(import.meta.dirname, "../../../..");
 
-interface Search {
-  /** How many seeds look for a bug. */
-  readonly seedsMax?: number;
-  /** How many operations each seed has. */
-  readonly operations?: number;
-  /** The seed that is tried before the others. */
-  readonly likelySeed?: number | undefined;
-}
-
-const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
-const cwd = pathOf("../..");
-
-/** Plants the bug in a process of its own, and runs its scenario or seeds there. */
-export function findBug(mutation: Mutation, search: Search = {}): Promise<Finding> {
-  const { scenario } = mutation;
-  if (scenario !== undefined) return runScenario(mutation, scenario);
-  return runSeeds(mutation, search);
-}
-
-function environmentOf({ edits }: Mutation): NodeJS.ProcessEnv {
-  return {
-    ...process.env,
-    PLANTED_EDITS: JSON.stringify(edits),
-    // An entry is used only for the text that it was compiled from, so no bug stays behind in it.
-    NODE_COMPILE_CACHE: join(cwd, "node_modules/.cache/planted"),
+/** Says which texts of a bug no longer fit the code or its test. */
+export function staleParts({ edits, test }: Mutation): string[] {
+  const count = (file: string, text: string): number => {
+    const path = join(root, file);
+    return existsSync(path) ? readFileSync(path, "utf8").split(text).length - 1 : 0;
   };
-}
-
-async function runSeeds(
-  mutation: Mutation,
-  { seedsMax = 500, operations = 500, likelySeed = 1 }: Search,
-): Promise<Finding> {
-  const seeds = new Set([likelySeed, ...Array.from({ length: seedsMax }, (_, i) => i + 1)]);
-  const args = [[...seeds], { operations, ...mutation.setting }].map((each) =>
-    JSON.stringify(each),
-  );
-  const { stdout } = await promisify(execFile)(
-    process.execPath,
-    [...TEST_FLAGS, pathOf("hunt.mjs"), ...args],
-    { cwd, env: environmentOf(mutation) },
-  );
-  const { found } = JSON.parse(stdout) as { found?: { seed: number; checker: string } };
-  return found ? { by: "seed", seed: found.seed, checker: found.checker } : { by: "nothing" };
+  const stale = edits
+    .filter(({ module, find }) => count(module, find) !== 1)
+    .map(({ module, find }) => `${module} must have this text once: ${find}`);
+  if (count(test.file, test.title) === 0) stale.push(`${test.file} has no title "${test.title}"`);
+  return stale;
 }
 
 /** The part of vitest's JSON report that is needed here. */
@@ -68,31 +31,37 @@ interface Report {
 }
 
 /**
- * Only a failed expectation or an assertion of the store counts. A bug that breaks the program in some other way shows
- * nothing. That the scenario passes without the bug is seen by the usual tests.
+ * Plants the bug in a process of its own, and runs its test there. Returns how the test has failed, or undefined if it
+ * has missed the bug. Only a failed expectation or an assertion of the engine counts. A bug that breaks the program in
+ * some other way shows nothing.
  */
-async function runScenario(mutation: Mutation, scenario: ScenarioName): Promise<Finding> {
-  const isShown = (message: string): boolean => message.startsWith("AssertionError");
+export async function findBug(mutation: Mutation): Promise<string | undefined> {
   // A title may fit many tests. The first that fails is nearly always enough.
   for (const flags of [["--bail=1"], []]) {
-    if ((await failuresOf(mutation, scenario, flags)).some(isShown)) return { by: "scenario" };
+    const failures = await failuresOf(mutation, flags);
+    const shown = failures.find((message) => message.startsWith("AssertionError"));
+    if (shown !== undefined || failures.length === 0) return shown?.split("\n")[0];
   }
-  return { by: "nothing" };
+  return undefined;
 }
 
-async function failuresOf(
-  mutation: Mutation,
-  scenario: ScenarioName,
-  flags: readonly string[],
-): Promise<readonly string[]> {
-  const { file, title } = scenario;
-  const path = fileURLToPath(urlOf(scenario));
+async function failuresOf({ edits, test }: Mutation, flags: readonly string[]): Promise<string[]> {
+  const path = join(root, test.file);
   const manifest = createRequire(import.meta.url).resolve("vitest/package.json");
   const args = [
     ...[join(dirname(manifest), "vitest.mjs"), "run", path, "--dir", dirname(path), ...flags],
-    ...["--testNamePattern", title, "--config", pathOf("planting.config.mjs")],
+    ...["--testNamePattern", RegExp.escape(test.title)],
+    // Only a test that the continuous integration runs may show a bug.
+    ...["--tags-filter", "!long"],
+    ...["--config", join(import.meta.dirname, "planting.config.ts")],
   ];
-  const env = environmentOf(mutation);
+  const cwd = join(root, "packages/simulator");
+  const env = {
+    ...process.env,
+    PLANTED_EDITS: JSON.stringify(edits),
+    // An entry is used only for the text that it was compiled from, so no bug stays behind in it.
+    NODE_COMPILE_CACHE: join(cwd, "node_modules/.cache/planted"),
+  };
   const output = await new Promise<string>((resolve, reject) => {
     execFile(process.execPath, args, { cwd, env }, (error, stdout) =>
       stdout === "" ? reject(error) : resolve(stdout),
@@ -101,7 +70,8 @@ async function failuresOf(
   const { testResults } = JSON.parse(output) as Report;
   const tests = testResults.flatMap(({ assertionResults }) => assertionResults);
   if (!tests.some(({ status }) => status === "passed" || status === "failed")) {
-    throw new Error(`no scenario "${title}" ran in ${file}. ${testResults[0]?.message ?? ""}`);
+    const why = testResults[0]?.message || "A test with the tag long does not count.";
+    throw new Error(`no test "${test.title}" has run in ${test.file}. ${why}`);
   }
   return tests.flatMap(({ failureMessages }) => failureMessages);
 }

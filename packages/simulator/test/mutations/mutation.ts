@@ -1,61 +1,46 @@
-import type { SimulationOptions } from "../../src/simulation-report.ts";
-
-/** One change to a built module or another shipped file, as text that occurs there exactly once. */
-interface Edit {
-  /** Its path from `packages`, such as "quorum/dist/write/write-flow.js". */
+/** One change to a module, as text that occurs there exactly once. */
+export interface Edit {
+  /** Its path in the repository, such as "packages/quorum/dist/write/write-flow.js". */
   readonly module: string;
   readonly find: string;
   readonly replace: string;
 }
 
-/** How the runs that look for a bug differ from the usual ones, which have all kinds of faults. */
-export type Setting = Partial<Omit<SimulationOptions, "seed" | "keep">>;
-
-/** A test that shows a bug. */
-export interface ScenarioName {
-  /** The folder of the file in the repository. Default: the simulator's scenarios. */
-  readonly folder?: string;
+/** The tests of one file that have this text in their titles. */
+export interface NamedTest {
+  /** Its path in the repository. */
   readonly file: string;
-  /** A part of its title. */
   readonly title: string;
 }
 
-/** A bug that is planted in the store. */
+/** A planted bug, which takes one documented rule away. */
 export interface Mutation {
+  /** What the rule says. */
   readonly name: string;
+  /** The continuous integration runs this test, and it fails with the bug. */
+  readonly test: NamedTest;
   readonly edits: readonly Edit[];
-  readonly setting: Setting;
-  /** The scenario that shows the bug. Undefined: seeds do. */
-  readonly scenario?: ScenarioName;
 }
 
+export function mutation(name: string, test: NamedTest, ...edits: readonly Edit[]): Mutation {
+  return { name, test, edits };
+}
+
+/**
+ * `module` is a package and a path in it. A test loads its own package from the sources, and the others as they are
+ * built. So "quorum/read/read.ts" is for the tests of `quorum`, and "quorum/read/read.js" is for all others.
+ */
 export function edit(module: string, find: string, replace: string): Edit {
-  return { module: module.replace("/", "/dist/"), find, replace };
+  const folder = module.endsWith(".ts") ? "src" : "dist";
+  return { module: `packages/${module.replace("/", `/${folder}/`)}`, find, replace };
 }
 
-/** A change to a file outside the packages, by its path in the repository. */
-export function editOfFile(path: string, find: string, replace: string): Edit {
-  return { module: `../${path}`, find, replace };
+/** `file` is a path in the simulator's scenarios, without the ending. */
+export function scenario(file: string, title: string): NamedTest {
+  return unitTest(`simulator/test/scenarios/${file}`, title);
 }
 
-export function urlOf({ folder = "packages/simulator/test/scenarios", file }: ScenarioName): URL {
-  return new URL(`../../../../${folder}/${file}`, import.meta.url);
-}
-
-export function mutation(name: string, ...edits: readonly Edit[]): Mutation {
-  return { name, edits, setting: {} };
-}
-
-/** A bug that the usual runs do not show. */
-export function mutationIn(setting: Setting, name: string, ...edits: readonly Edit[]): Mutation {
-  return { name, edits, setting };
-}
-
-/** A bug that needs an order of events which seeds draw too seldom. A scenario has that order. */
-export function mutationShownBy(
-  scenario: ScenarioName,
-  name: string,
-  ...edits: readonly Edit[]
-): Mutation {
-  return { name, edits, setting: {}, scenario };
+/** `file` is a path in `packages`, without the ending. */
+export function unitTest(file: string, title: string): NamedTest {
+  return { file: `packages/${file}.test.ts`, title };
 }

@@ -1,5 +1,5 @@
 // For each rule of `LINEARIZABLE_RULES` that seeds seldom need, an order of events in which a whole cluster gives a
-// wrong answer without it. `test/mutations/linearizable-mutations.ts` takes the rules away.
+// wrong answer without it. `test/mutations/linearizable-rounds.ts` takes the rules away.
 import { encodeUtf8 } from "@coterie/core";
 import { encodeRowKey, partitionOfRow } from "@coterie/shard-engine";
 import { Error_Code } from "@coterie/wire";

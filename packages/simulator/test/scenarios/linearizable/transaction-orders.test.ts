@@ -1,4 +1,4 @@
-// The shipped code of transactions, with its steps in every order. `test/mutations/transaction-mutations.ts` takes each
+// The shipped code of transactions, with its steps in every order. `test/mutations/transactions.ts` takes each
 // rule of `steps.ts` away, and one of these searches then fails.
 import { expect, it } from "vitest";
 import { explore } from "../../../explore/transactions/explorer.ts";

@@ -10,6 +10,7 @@ export const FIRST = Number.parseInt(commit().slice(0, 7), 16);
 /** Seeds take these in turn. Ambushes get fewer operations, because their clients are slow. */
 export const FEATURES: readonly Partial<SimulationOptions>[] = [
   {},
+  { nodes: 3 },
   { types: true },
   { linearizable: true },
   { sdk: true },
@@ -27,6 +28,7 @@ export const FEATURES: readonly Partial<SimulationOptions>[] = [
   { listings: true, deletes: true, ringChanges: true, operations: 150 },
   { listings: true, upgrades: true, operations: 150 },
   { upgrades: true },
+  { backup: true, upgrades: true, operations: 150 },
   { pages: true, deletes: true, ringChanges: true, operations: 150 },
   { pages: true, regions: true, nodes: 3, operations: 100 },
   { transactions: true, ringChanges: true },

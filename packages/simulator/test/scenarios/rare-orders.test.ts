@@ -1,9 +1,9 @@
-// Orders of events that one seed in thousands draws. Each has a planted bug.
+// Orders of events that one seed in thousands draws.
 import { encodeUtf8 } from "@coterie/core";
 import { isFailure } from "@coterie/node";
 import { encodeRowKey, partitionOfRow } from "@coterie/shard-engine";
 import { LocalMailbox } from "@coterie/shard-engine/local";
-import { BucketMode, CreateBucketRequestSchema, create } from "@coterie/wire";
+import { BucketMode, CreateBucketRequestSchema, create, RepairRequestSchema } from "@coterie/wire";
 import { expect, it, vi } from "vitest";
 import { Scenario } from "../../src/scenario/scenario.ts";
 import { expectReplicasAgree } from "./agreement.ts";
@@ -62,6 +62,33 @@ it("a damaged row that no other replica has is dropped", async () => {
   await scenario.via("n2").get("cart");
   await scenario.run(60_000);
   expect(scenario.machine("n2").disk.rowKeys()).toEqual([]);
+  scenario.close();
+});
+
+it("a damaged row is dropped although an earlier recovery of its partition has waited for an epoch", async () => {
+  const bucket = { n: 1, r: 1, w: 1, rMin: 1, wMin: 1 };
+  const scenario = await Scenario.begin({ nodes: 4, owners: 3, bucket });
+  const n4 = scenario.machine("n4");
+  // Without a majority, n4 waits for an epoch. Then it learns that it owns nothing, and has nothing to recover.
+  scenario.crash("n2", "n3", "n4");
+  n4.wipe();
+  await scenario.start("n4");
+  await scenario.run(10_000);
+  expect((await n4.stats()).recoveringPartitions).not.toEqual([]);
+  await scenario.start("n2", "n3");
+  await scenario.run(10_000);
+  expect((await n4.stats()).recoveringPartitions).toEqual([]);
+
+  await scenario.changeRing("n1", { kind: "join", nodes: [{ id: "n4", weight: 1, zone: "" }] });
+  await scenario.run(10_000);
+  const keys = Array.from({ length: 50 }, (_, i) => `k${i}`);
+  await scenario.via("n4").put(keys.find((key) => scenario.nodesOf(key)[0] === "n4")!, "milk");
+  n4.rot([0]);
+  expect(n4.disk.isRotten).toBe(true);
+  const verify = create(RepairRequestSchema, { verify: true });
+  await scenario.world.until(n4.storageNode!.operators.repairs.begin(verify), 5_000);
+  await scenario.run(60_000);
+  expect(n4.disk.rowKeys()).toEqual([]);
   scenario.close();
 });
 

@@ -29,7 +29,6 @@ export const SLOW: Readonly<Record<string, readonly string[]>> = {
     "test/availability",
     "test/determinism",
     "test/many-nodes/many-nodes",
-    "test/mutations/find-bug",
     "test/one-bad-node/one-bad-node",
     "test/seeds",
     "test/simulate-seeds",

@@ -62,11 +62,17 @@ it("two monotonic reads do not go from new to old, though only one replica had t
   scenario.isolate(a!);
   const doubtful = scenario.client("writer").via(a!);
   expect((await doubtful.put("cart", "eggs", { strict: true })).outcome).toBe("inDoubt");
+  // The copies that wait behind the cut end with their sender.
+  scenario.crash(a!);
   scenario.heal();
-  await scenario.run(500);
+  await scenario.start(a!);
+  const holders = async () =>
+    Object.values(await scenario.replicas("cart")).filter((values) => values.includes("eggs"));
+  expect(await holders()).toHaveLength(1);
   const first = await scenario.client("bob").via(a!).get("cart", { monotonic: true });
   expect(first).toMatchObject({ outcome: "ok", values: ["eggs"] });
   scenario.crash(a!);
+  expect(await holders()).not.toHaveLength(0);
   await scenario.run(500);
   const second = await scenario.client("bob").via(b!).get("cart", { monotonic: true });
   expect(second).toMatchObject({ outcome: "ok", values: ["eggs"] });

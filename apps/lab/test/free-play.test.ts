@@ -67,8 +67,11 @@ async function judgedGame(seed: number): Promise<Visit> {
   return visit;
 }
 
-test.each(SEEDS)("game %i, which burns one disk at most, breaks no promise", async (seed) => {
-  const visit = await judgedGame(seed);
-  const { isBroken, sentences } = visit.verdict!;
-  expect(isBroken, `${sentences.join("\n")}\n${addressOf(visit)}`).toBe(false);
-});
+for (const seed of SEEDS) {
+  const tags = seed < FIRST_SEED + 3 ? [] : ["long"];
+  test(`game ${seed}, which burns one disk at most, breaks no promise`, { tags }, async () => {
+    const visit = await judgedGame(seed);
+    const { isBroken, sentences } = visit.verdict!;
+    expect(isBroken, `${sentences.join("\n")}\n${addressOf(visit)}`).toBe(false);
+  });
+}

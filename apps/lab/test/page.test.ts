@@ -17,6 +17,7 @@ import {
   type Page,
   SKIPPED,
 } from "./browser.ts";
+import { testScenes } from "./sample.ts";
 import { addressOf, enter, play, playSteps, sceneOf } from "./visitor.ts";
 
 const scenes = all.filter(({ steps }) => steps.length > 0);
@@ -45,25 +46,32 @@ test.each(all)("$title: docs/internals/theory.md links to the scene", ({ id, tit
   expect(theory).toContain(`[${id}]: http://127.0.0.1:7480/#${id}\n`);
 });
 
-const surprising = new Map<Scene, Visit>();
+const played = new Map<Scene, Visit>();
+
+/** A scene after its last step. It is played only once. */
+async function resultOf(scene: Scene): Promise<Visit> {
+  if (!played.has(scene)) {
+    const visit = await Visit.unchanged(scene, "first");
+    visit.close();
+    played.set(scene, visit);
+  }
+  return played.get(scene)!;
+}
 
 test.each(scenes)("$title: the surprise comes, and decides the bet", async (scene) => {
-  const visit = await Visit.unchanged(scene, "first");
-  visit.close();
-  surprising.set(scene, visit);
+  const visit = await resultOf(scene);
   expect(visit.findings).toBeDefined();
   expect(visit.decision?.choice).toBeDefined();
 });
 
-test("in the scene on likes, the counter has the likes of both sides", () => {
-  const likes = scenes.find(({ id }) => id === "likes")!;
-  const { findings } = surprising.get(likes)!;
+test("in the scene on likes, the counter has the likes of both sides", async () => {
+  const { findings } = await resultOf(sceneOf("likes"));
   const text = "The machines have counted 20 likes by themselves.";
   expect(findings).toContainEqual({ subject: "Counter", text });
 });
 
-test("the retry storm of naive programs outlasts the pause, and the same load from the SDK recovers", () => {
-  const { loads } = surprising.get(storm)!.experiment;
+test("the retry storm of naive programs outlasts the pause, and the same load from the SDK recovers", async () => {
+  const { loads } = (await resultOf(storm)).experiment;
   const [naive, sdk] = [loads[0]!, loads[1]!];
   const { rate, seconds } = storm.settings.load!;
   const offered = rate * seconds;
@@ -82,7 +90,7 @@ test("the retry storm of naive programs outlasts the pause, and the same load fr
 
 const twins = scenes.filter(({ twin }) => twin !== undefined);
 
-test.each(twins)("$title: the same steps end otherwise in its twin world", async (scene) => {
+testScenes(twins, "the same steps end otherwise in its twin world", async (scene) => {
   const told = [];
   for (const settings of [{}, scene.twin!.settings]) {
     const visit = await Visit.unchanged({ ...scene, twin: { ...scene.twin!, settings } }, "twin");
@@ -92,7 +100,7 @@ test.each(twins)("$title: the same steps end otherwise in its twin world", async
   expect(told[1]).not.toBe(told[0]);
 });
 
-test.each(scenes)("$title: without its cause there is no surprise", async (scene) => {
+testScenes(scenes, "without its cause there is no surprise", async (scene) => {
   const player = new Player(await Experiment.begin(scene.settings));
   const harmless = (beat: Beat): Beat => ({
     ...beat,
@@ -131,20 +139,17 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
     await page.locator(".outcome").waitFor();
   }
 
-  test.each(scenes)(
-    "$title: a visitor sees the figures of the same cluster in Node",
-    async (scene) => {
-      await finish(scene);
-      const figures = async (): Promise<string[]> =>
-        (await page.locator(".outcome dd").allInnerTexts()).map((text) =>
-          text.replace(/ Watch it$/, ""),
-        );
-      const visit = surprising.get(scene)!;
-      await expectShown(figures).toEqual(visit.findings!.map(({ text }) => text));
-      await expectShown(() => new URL(page.url()).hash).toBe(addressOf(visit));
-      expect(errors).toEqual([]);
-    },
-  );
+  testScenes(scenes, "a visitor sees the figures of the same cluster in Node", async (scene) => {
+    await finish(scene);
+    const figures = async (): Promise<string[]> =>
+      (await page.locator(".outcome dd").allInnerTexts()).map((text) =>
+        text.replace(/ Watch it$/, ""),
+      );
+    const visit = await resultOf(scene);
+    await expectShown(figures).toEqual(visit.findings!.map(({ text }) => text));
+    await expectShown(() => new URL(page.url()).hash).toBe(addressOf(visit));
+    expect(errors).toEqual([]);
+  });
 
   test.each([
     ["on a desk", { width: 1280, height: 720 }],
@@ -233,7 +238,7 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
     await expectShown(() => page.url()).toBe(address);
     const figure = page.locator(".outcome dd").first();
     await expectShown(() => figure.textContent()).toContain(
-      surprising.get(scenes[0]!)!.findings![0]!.text,
+      (await resultOf(scenes[0]!)).findings![0]!.text,
     );
   });
 
@@ -334,7 +339,7 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
   test("a step that has begun plays to its end after a reload", async () => {
     await page.goto(`${url}#carts/0/0/0,next`);
     await page.reload();
-    const { stepsMs } = surprising.get(sceneOf("carts"))!;
+    const { stepsMs } = await resultOf(sceneOf("carts"));
     await expectShown(() => new URL(page.url()).hash).toBe(`#carts/0/${stepsMs[1]}/0,next`);
   });
 
@@ -350,13 +355,13 @@ describe.skipIf(isMissing)(`in a browser${SKIPPED}`, () => {
     await page.locator(".new-story").waitFor();
     await page.goBack();
     await page.getByRole("button", { name: "Watch it again: Alice" }).waitFor();
-    expect(new URL(page.url()).hash).toBe(addressOf(surprising.get(scenes[0]!)!));
+    expect(new URL(page.url()).hash).toBe(addressOf(await resultOf(scenes[0]!)));
   });
 
   test("an arrow key moves the slider by a fiftieth of the run", async () => {
     await finish(scenes[0]!);
     const slider = page.getByLabel("Time", { exact: true });
-    const { endMs } = surprising.get(scenes[0]!)!.recording;
+    const { endMs } = (await resultOf(scenes[0]!)).recording;
     for (const key of ["ArrowLeft", "ArrowLeft", "ArrowLeft", "ArrowRight"])
       await slider.press(key);
     await page.getByText("This is the past.").waitFor();

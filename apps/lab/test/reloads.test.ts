@@ -11,6 +11,7 @@ import { captionsOfStep } from "../src/stage/captions.ts";
 import { clusterPicture } from "../src/stage/picture.ts";
 import type { VisitorAct } from "../src/world/act.ts";
 import { newsInWords } from "../src/world/opinions.ts";
+import { testScenes } from "./sample.ts";
 import { addressOf, enter, exerciseOf, NEXT, playSteps, reload } from "./visitor.ts";
 
 const SEED = Number(process.env["PROPERTY_SEED"] ?? 1);
@@ -122,8 +123,9 @@ async function repeatInterrupted({ visit: first, legs }: Tour, random: Random): 
   visit.close();
 }
 
-test.each(scenes.filter(({ steps }) => steps.length > 0))(
-  "$title: the scene and its exercise say the same, whenever the visitor reloads or moves the slider",
+testScenes(
+  scenes.filter(({ steps }) => steps.length > 0),
+  "the scene and its exercise say the same, whenever the visitor reloads or moves the slider",
   async (scene) => {
     const tour = new Tour(await enter(scene.id));
     const { visit } = tour;
@@ -159,8 +161,9 @@ function anyAct({ experiment, view }: Visit, random: Random): VisitorAct {
 }
 
 // The scene with a load shows plots, and no machine or person to choose.
-test.each(scenes.filter(({ settings }) => settings.load === undefined))(
-  "$title: a run with random acts in its steps says nothing senseless, and the same after a reload",
+testScenes(
+  scenes.filter(({ settings }) => settings.load === undefined),
+  "a run with random acts in its steps says nothing senseless, and the same after a reload",
   async (scene) => {
     const random = randomFor(scene);
     const tour = new Tour(await enter(scene.id));

@@ -17,26 +17,6 @@ import { Visit } from "./visit.ts";
 
 const logOf = ({ experiment }: Visit): string => experiment.scenario.world.log.digest();
 
-test.each(["hello", "carts"])(
-  "%s: a step goes on after a reload, and after a move of the slider",
-  async (id) => {
-    const whole = await Visit.unchanged(sceneOf(id), "first");
-    let visit = await enter(id);
-    await play(visit, NEXT);
-    await visit.do(NEXT);
-    await visit.advance(30);
-    visit = await reload(visit);
-    await visit.finish();
-    await visit.do(NEXT);
-    await visit.advance(100);
-    await visit.goTo(visit.stepsMs[2]! + 10);
-    await visit.finish();
-    await playSteps(visit);
-    expect(whole.findings).toBeDefined();
-    expect([visit.findings, logOf(visit)]).toEqual([whole.findings, logOf(whole)]);
-  },
-);
-
 test("the end of a changed run names the stand-ins that hold a write", async () => {
   const clicks = "0,next;100,next;8491,burn,n2;11074,burn,n4;13858,kill,n1;24493,next;25493,next";
   const visit = await Visit.open(decodeAddress(`#neighbour/0/40594/${clicks}`)!);
@@ -62,13 +42,6 @@ test("two clicks at one moment give the same run after a reload", async () => {
   await play(visit, { type: "kill", node: "n1" });
   const log = logOf(visit);
   expect(logOf(await reload(visit))).toBe(log);
-});
-
-test("the result and the bet are those of their moments, also after an exercise and a reload", async () => {
-  const first = await Visit.unchanged(sceneOf("neighbour"), "first");
-  const visit = await reload(await afterExercise("neighbour"));
-  expect(visit.findings).toEqual(first.findings);
-  expect(visit.decision).toEqual({ choice: "No, he reads the old time" });
 });
 
 test("a step says what the last one has left only if the visitor has changed nothing", async () => {

@@ -1,5 +1,6 @@
 import type { NodeId } from "@coterie/core";
 import { expect, test } from "vitest";
+import { testScenes } from "../../test/sample.ts";
 import type { Act } from "../world/act.ts";
 import { Experiment, type ShownCall } from "../world/experiment.ts";
 import { opinionsOf } from "../world/opinions.ts";
@@ -342,9 +343,15 @@ test("Ten coins: the write that was stuck never arrives, so nothing is right bef
   }
 });
 
-test.each(answered)("$title: the answer to its question is true", async ({ id }) => {
-  await TRIALS[id]!();
-});
+/** These play a load, or a long time of the cluster. */
+const COSTLY = ["storm", "suspicion", "forgetting", "newcomer", "sleeper", "promise"];
+
+testScenes(
+  answered,
+  "the answer to its question is true",
+  ({ id }) => TRIALS[id]!(),
+  (id) => !COSTLY.includes(id),
+);
 
 /** What the logical clocks say about the last puts of Ann and Ben, after steps of the scene on clocks and `acts`. */
 async function logicalClocksAfter(steps: number, ...acts: Act[]): Promise<string[]> {

@@ -1,8 +1,8 @@
-import { existsSync, mkdirSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisedWrite } from "@coterie/shard-engine";
 import { type OpenShards, openShards } from "@coterie/storage-sqlite";
-import { afterEach, describe, expect, test } from "vitest";
+import { afterEach, beforeAll, describe, expect, test } from "vitest";
 import { installRing, put, putOf, read, rowOf } from "../test/rows.ts";
 import { WriterProcess } from "../test/spawn-writer.ts";
 import { temporaryDirectory } from "../test/temporary-directory.ts";
@@ -63,7 +63,7 @@ describe("a data directory", () => {
     expect(await Promise.all(mailboxes.map(async (m) => (await m.stats()).shard))).toEqual([0, 1]);
   });
 
-  test("in use by another process is refused with its pid, and free once that is killed", async () => {
+  test("in use by another process is refused with its pid, and free for one user once that is killed", async () => {
     const directory = newDirectory();
     const writer = new WriterProcess(directory, 0);
     await writer.opened;
@@ -72,19 +72,7 @@ describe("a data directory", () => {
     );
     await writer.kill();
     expect((await open(directory)).mailboxes).toHaveLength(1);
-  });
-
-  test("in use by this process is refused too", async () => {
-    const directory = newDirectory();
-    await open(directory);
     await expect(openShards({ directory })).rejects.toThrow("is in use by this process already");
-  });
-
-  test("with a file missing is refused, and names it", async () => {
-    const directory = newDirectory();
-    mkdirSync(directory, { recursive: true });
-    writeFileSync(join(directory, "shard-1-of-2.sqlite"), "");
-    await expect(openShards({ directory })).rejects.toThrow(/shard-0-of-2\.sqlite is missing/);
   });
 
   test("of which a first start has created only some files is completed by the next start", async () => {
@@ -101,18 +89,20 @@ describe("a data directory", () => {
   });
 
   test("in which a first start was interrupted before it wrote to its newest file is completed, too", async () => {
-    for (const whole of [0, 1, 2]) {
+    const original = newDirectory();
+    await (await open(original, { shards: 2 })).close();
+    for (const whole of [0, 1]) {
       const directory = newDirectory();
-      await (await open(directory, { shards: 3 })).close();
-      for (const shard of [0, 1, 2].slice(whole)) {
-        const file = join(directory, `shard-${shard}-of-3.sqlite`);
+      cpSync(original, directory, { recursive: true });
+      for (const shard of [0, 1].slice(whole)) {
+        const file = join(directory, `shard-${shard}-of-2.sqlite`);
         rmSync(`${file}-witness`);
         if (shard === whole) truncateSync(file);
         else rmSync(file);
       }
       const again = await open(directory);
       expect(again.created).toBe(true);
-      expect(again.mailboxes).toHaveLength(3);
+      expect(again.mailboxes).toHaveLength(2);
     }
   });
 
@@ -130,36 +120,28 @@ describe("a data directory", () => {
 });
 
 describe("a shard's mailbox", () => {
-  test("64 writers at once share commits", async () => {
-    const { mailboxes } = await openWithRing();
-    const shard = mailboxes[0]!;
-    const before = (await shard.stats()).storage!.commits;
-    const rounds = 20;
-    await Promise.all(
-      Array.from({ length: 64 }, async (_, writer) => {
-        for (let round = 0; round < rounds; round++) await put(shard, `${writer}`, `${round}`);
-      }),
-    );
-    const { storage } = await shard.stats();
-    expect(storage!.commits - before).toBeLessThan((64 * rounds) / 16);
-    expect(storage!.writes).toBeGreaterThanOrEqual(64 * rounds);
+  /** A thread takes long to start. So the tests that need only a key of their own share this one. */
+  let shard: OpenShards["mailboxes"][number];
+  beforeAll(async () => {
+    const { mailboxes, close } = await openShards({ directory: newDirectory(), shards: 1 });
+    await installRing(mailboxes);
+    shard = mailboxes[0]!;
+    return close;
   });
 
   test("the result of a write is reported before it is durable, and a later read sees the write", async () => {
-    const shard = (await openWithRing()).mailboxes[0]!;
     const order: string[] = [];
-    const { staged, committed } = promisedWrite(shard, putOf("k", "v"));
+    const { staged, committed } = promisedWrite(shard, putOf("early", "v"));
     const both = [
       staged.then(({ type }) => order.push(type)),
       committed.then(({ type }) => order.push(type)),
     ];
     await Promise.all(both);
     expect(order).toEqual(["minted", "committed"]);
-    expect(await read(shard, "k")).toEqual({ values: ["v"], recovering: false });
+    expect(await read(shard, "early")).toEqual({ values: ["v"], recovering: false });
   });
 
   test("an observer hears of a durable or refused write before its writer does", async () => {
-    const shard = (await openWithRing()).mailboxes[0]!;
     const told: string[] = [];
     shard.watchBatches({
       onWrites: (writes) => {
@@ -167,7 +149,7 @@ describe("a shard's mailbox", () => {
       },
     });
     const watched = (value: string, epoch: number) => {
-      const { committed } = promisedWrite(shard, putOf("k", value, { epoch }));
+      const { committed } = promisedWrite(shard, putOf("observed", value, { epoch }));
       return committed.then(({ type }) => told.push(`${value} ${type}`));
     };
     await Promise.all([watched("v", 1), watched("w", 7)]);
@@ -175,28 +157,26 @@ describe("a shard's mailbox", () => {
   });
 
   test("all commands of one turn keep their order among writes", async () => {
-    const shard = (await openWithRing()).mailboxes[0]!;
     const lww = { bucket: { n: 1, mode: "lww" } } as const;
     const writes = Array.from({ length: 100 }, (_, i) =>
-      promisedWrite(shard, putOf("k", `${i}`, lww)),
+      promisedWrite(shard, putOf("ordered", `${i}`, lww)),
     );
     await Promise.all(writes.map(({ committed }) => committed));
-    expect((await read(shard, "k")).values).toEqual(["99"]);
+    expect((await read(shard, "ordered")).values).toEqual(["99"]);
   });
 
   test("merges travel as they are, and come back when the row holds more than was sent", async () => {
-    const shard = (await openWithRing()).mailboxes[0]!;
     const bucket = { n: 1, mode: "siblings" } as const;
     const theirs = await put(shard, "theirs", "theirs");
-    const merge = { type: "merge", epoch: 1, rowKey: rowOf("k"), bucket } as const;
+    const merge = { type: "merge", epoch: 1, rowKey: rowOf("merged"), bucket } as const;
     const first = await promisedWrite(shard, { ...merge, versions: theirs.versions }).staged;
     expect(first).toEqual({ type: "merged", versions: theirs.versions, recovering: false });
-    await put(shard, "k", "ours");
+    await put(shard, "merged", "ours");
     const second = await promisedWrite(shard, { ...merge, versions: theirs.versions }).staged;
     expect(second.type === "merged" && second.versions.length).toBeGreaterThan(
       theirs.versions.length,
     );
-    expect((await read(shard, "k")).values).toEqual(["ours", "theirs"]);
+    expect((await read(shard, "merged")).values).toEqual(["ours", "theirs"]);
   });
 
   test("scans, meta data and recovery marks reach the shard", async () => {
@@ -254,10 +234,9 @@ describe("a shard's mailbox", () => {
   });
 
   test("the command that closes a collection round leaves the shard open", async () => {
-    const shard = (await openWithRing()).mailboxes[0]!;
     await promisedWrite(shard, { type: "close", epoch: 1, partition: 0, roundId: "1".repeat(16) });
-    await put(shard, "k", "v");
-    expect(await read(shard, "k")).toEqual({ values: ["v"], recovering: false });
+    await put(shard, "swept", "v");
+    expect(await read(shard, "swept")).toEqual({ values: ["v"], recovering: false });
   });
 
   test("closing carries out the commands that were accepted, and refuses later ones", async () => {

@@ -15,6 +15,7 @@ import { type Answers, FILE, FullShard } from "./full-shard.ts";
 import { temporaryDirectory } from "./temporary-directory.ts";
 
 const [FROM = 1, TO = 300] = process.env["DAMAGE_SEEDS"]?.split("-").map(Number) ?? [];
+const SEEDS_OF_TEST = 30;
 const root = temporaryDirectory();
 const EARLIER = ["stopped-before", "running-before", "a-moment-before"].map((name) =>
   join(root, name),
@@ -159,13 +160,16 @@ test("a whole shard answers every question", () => {
   expect(right.size).toBe(400 + 200 + 2 * 16 + 9);
 });
 
-test(`no damage to a file makes a shard vouch for what it has lost (seeds ${FROM} to ${TO})`, {
-  timeout: 1_000 * (TO - FROM + 10),
-}, async () => {
-  const faults: string[] = [];
-  for (let seed = FROM; seed <= TO; seed++) faults.push(...(await tryDamage(seed)));
-  expect(faults.join("\n")).toBe("");
-});
+for (let from = FROM; from <= TO; from += SEEDS_OF_TEST) {
+  const to = Math.min(TO, from + SEEDS_OF_TEST - 1);
+  test(`no damage to a file makes a shard vouch for what it has lost (seeds ${from} to ${to})`, {
+    tags: from === FROM ? [] : ["long"],
+  }, async () => {
+    const faults: string[] = [];
+    for (let seed = from; seed <= to; seed++) faults.push(...(await tryDamage(seed)));
+    expect(faults.join("\n")).toBe("");
+  });
+}
 
 test.each([
   [749, "a search for a row ends in a page of hints"],

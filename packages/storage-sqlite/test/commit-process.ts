@@ -1,5 +1,5 @@
 // Commits one row of this many bytes, prints how that ended, and kills itself.
-// `tsx commit-process.ts <file> <key> <bytes>`
+// `node commit-process.ts <file> <key> <bytes>`
 import { writeSync } from "node:fs";
 import { StorageError } from "@coterie/shard-engine";
 import { SqliteStore } from "../src/sqlite-store.ts";

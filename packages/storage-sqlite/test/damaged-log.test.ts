@@ -1,5 +1,7 @@
 import {
   copyFileSync,
+  cpSync,
+  existsSync,
   linkSync,
   readdirSync,
   readFileSync,
@@ -183,10 +185,23 @@ describe("a file that is missing or old", () => {
 
 /** The data of a node with two shards that was killed. The log of one of them is damaged. */
 async function killedNode(name: string, damagedShard: number) {
-  const directory = join(root, name);
+  const [original, directory] = [join(root, "killed"), join(root, name)];
+  if (!existsSync(original)) await fillAndKill(original);
+  cpSync(original, directory, { recursive: true });
+  const paths = pathsIn(directory);
+  const file = paths[damagedShard]!;
+  damageLog(file, -10 * COMMIT + 5000);
+  return { directory, paths, log: readFileSync(`${file}-wal`) };
+}
+
+function pathsIn(directory: string): string[] {
+  return [0, 1].map((shard) => join(directory, `shard-${shard}-of-2.sqlite`));
+}
+
+async function fillAndKill(directory: string): Promise<void> {
   const opened = await openShards({ directory, shards: 2 });
   await installRing(opened.mailboxes);
-  const paths = [0, 1].map((shard) => join(directory, `shard-${shard}-of-2.sqlite`));
+  const paths = pathsIn(directory);
   for (const [shard, mailbox] of opened.mailboxes.entries()) {
     for (let i = 0; i < 20; i++) {
       const value = Uint8Array.of(i);
@@ -198,9 +213,6 @@ async function killedNode(name: string, damagedShard: number) {
   for (const [i, copy] of copies.entries()) {
     for (const end of ENDS) copyFileSync(copy + end, paths[i]! + end);
   }
-  const file = paths[damagedShard]!;
-  damageLog(file, -10 * COMMIT + 5000);
-  return { directory, paths, log: readFileSync(`${file}-wal`) };
 }
 
 async function recoveringPartitions(directory: string): Promise<number[]> {

@@ -12,7 +12,7 @@ const SCRIPT = fileURLToPath(new URL("./commit-process.ts", import.meta.url));
 
 /** Commits in a process that is killed at once, and returns what it said about the commit. */
 function commitAndDie(file: string, key: number, bytes: number): string {
-  const args = ["--import", "tsx", SCRIPT, file, String(key), String(bytes)];
+  const args = [SCRIPT, file, String(key), String(bytes)];
   const { stdout } = spawnSync(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
   return stdout.toString();
 }

@@ -49,7 +49,7 @@ test("a store has exactly its commits after kill -9 while it is upgraded, conver
   while (last < 60) commitNumber(store, ++last);
   store.close();
   for (const commits of [1, 3, 4, 15, 60]) {
-    const child = spawn(process.execPath, ["--import", "tsx", script, file, `${last + 1}`], {
+    const child = spawn(process.execPath, [script, file, `${last + 1}`], {
       stdio: ["ignore", "pipe", "inherit"],
     });
     const closed = once(child, "close");

@@ -11,7 +11,7 @@ export class WriterProcess {
   #output = "";
 
   constructor(directory: string, writers: number) {
-    this.#child = spawn(process.execPath, ["--import", "tsx", SCRIPT, directory, String(writers)], {
+    this.#child = spawn(process.execPath, [SCRIPT, directory, String(writers)], {
       stdio: ["ignore", "pipe", "inherit"],
     });
     this.#opened = new Promise((resolve, reject) => {

@@ -185,40 +185,43 @@ describe("a restore", () => {
 });
 
 describe.each([
-  ["stays", ["", "-wal"]],
-  ["moves with it", ["", "-wal", "-witness"]],
-])("a file that is a link to another disk, whose last-commit file %s,", (_, ends) => {
-  function linked(state: "killed" | "stopped"): { directory: string; target: string } {
-    const directory = copyOf(state);
-    const [link, target] = [join(directory, SECOND), join(`${directory} disk`, "moved")];
-    mkdirSync(`${directory} disk`);
-    for (const end of ends) if (existsSync(link + end)) renameSync(link + end, target + end);
-    symlinkSync(target, link);
-    return { directory, target };
-  }
+  ["stays", ["", "-wal"], []],
+  ["moves with it", ["", "-wal", "-witness"], ["long"]],
+])(
+  "a file that is a link to another disk, whose last-commit file %s,",
+  (_, ends, tags: string[]) => {
+    function linked(state: "killed" | "stopped"): { directory: string; target: string } {
+      const directory = copyOf(state);
+      const [link, target] = [join(directory, SECOND), join(`${directory} disk`, "moved")];
+      mkdirSync(`${directory} disk`);
+      for (const end of ends) if (existsSync(link + end)) renameSync(link + end, target + end);
+      symlinkSync(target, link);
+      return { directory, target };
+    }
 
-  test("is whole after a crash", () => expectWhole(linked("killed").directory));
+    test("is whole after a crash", () => expectWhole(linked("killed").directory));
 
-  test("is whole after `compact`, and still a link", async () => {
-    const { directory } = linked("stopped");
-    await compact(directory);
-    expect(lstatSync(join(directory, SECOND)).isSymbolicLink()).toBe(true);
-    await expectWhole(directory);
-  });
+    test("is whole after `compact`, and still a link", { tags }, async () => {
+      const { directory } = linked("stopped");
+      await compact(directory);
+      expect(lstatSync(join(directory, SECOND)).isSymbolicLink()).toBe(true);
+      await expectWhole(directory);
+    });
 
-  test("notices that its log is gone", () => {
-    const { directory, target } = linked("killed");
-    rmSync(`${target}-wal`);
-    SqliteStore.open(join(directory, SECOND)).close();
-    expect(readdirSync(`${directory} disk`).join()).toContain("moved-wal.damaged-");
-  });
+    test("notices that its log is gone", () => {
+      const { directory, target } = linked("killed");
+      rmSync(`${target}-wal`);
+      SqliteStore.open(join(directory, SECOND)).close();
+      expect(readdirSync(`${directory} disk`).join()).toContain("moved-wal.damaged-");
+    });
 
-  test("is replaced by a quarantine, which leaves the target alone", async () => {
-    const { directory, target } = linked("killed");
-    writeFileSync(target, "no database ".repeat(1_000));
-    const before = fingerprint(`${directory} disk`);
-    expect((await quarantine(directory)).shards).toHaveLength(1);
-    expect(fingerprint(`${directory} disk`)).toEqual(before);
-    await (await openShards({ directory })).close();
-  });
-});
+    test("is replaced by a quarantine, which leaves the target alone", { tags }, async () => {
+      const { directory, target } = linked("killed");
+      writeFileSync(target, "no database ".repeat(1_000));
+      const before = fingerprint(`${directory} disk`);
+      expect((await quarantine(directory)).shards).toHaveLength(1);
+      expect(fingerprint(`${directory} disk`)).toEqual(before);
+      await (await openShards({ directory })).close();
+    });
+  },
+);

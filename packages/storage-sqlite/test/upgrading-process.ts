@@ -1,5 +1,5 @@
 // Upgrades a store, and then commits and moves rows until it is killed. Prints the number of each durable commit.
-// `tsx upgrading-process.ts <file> <first commit>`
+// `node upgrading-process.ts <file> <first commit>`
 import { writeSync } from "node:fs";
 import { SqliteStore } from "@coterie/storage-sqlite";
 import { commitNumber } from "./numbered-commits.ts";

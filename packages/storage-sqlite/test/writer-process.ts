@@ -1,5 +1,5 @@
 // Writes until it is killed, and prints each key when its put is durable. Without writers it only holds the directory.
-// `tsx writer-process.ts <directory> <writers>`
+// `node writer-process.ts <directory> <writers>`
 import { openShards } from "@coterie/storage-sqlite";
 import { installRing, put } from "./rows.ts";
 

@@ -128,9 +128,10 @@ describe("a store and a plain map", () => {
     } else expectRange(transaction, model, space, [key, anyKey(), below(random, 30)]);
   }
 
-  test.each([1, 2, 3])(
-    "agree through three upgrades, rollbacks, moves and restarts (seed %i)",
-    (seed) => {
+  for (const seed of [1, 2, 3])
+    test(`agree through three upgrades, rollbacks, moves and restarts (seed ${seed})`, {
+      tags: seed === 1 ? [] : ["long"],
+    }, () => {
       const random = new SeededRandom(seed);
       let store = open();
       let model: Model = new Map();
@@ -159,8 +160,7 @@ describe("a store and a plain map", () => {
       );
       expect(sql(store.file, "SELECT count(*) FROM large_values")).toBe(large.length);
       expect(sql(store.file, LOG_BYTES)).toBe(BLOCK_BYTES);
-    },
-  );
+    });
 });
 
 describe("the commit log", () => {

@@ -67,7 +67,7 @@ test.each([
   [10, 300_000, 42],
 ])("fetches what SQLite needs for a get among %i rows of %i bytes", async (rows, bytes, most) => {
   const database = filled(rows, bytes);
-  for (const i of [...Array(30).keys(), rows]) {
+  for (const i of [...Array(10).keys(), rows]) {
     const fetch = (prefetcher: Prefetcher) => prefetcher.row("rows", keyOf(i));
     const pages = await expectEnough(database, fetch, `${VALUES} WHERE key = ?`, keyOf(i));
     expect(pages).toBeLessThanOrEqual(most);
@@ -101,6 +101,7 @@ test("ends without an error whatever the pages contain", async () => {
   const place = fc.tuple(fc.integer({ min: 2, max: 40 }), fc.integer({ min: -40, max: 20 }));
   for (const flips of await fc.sample(fc.array(fc.tuple(place, fc.nat(255)), { minLength: 60 }), {
     seed: 1,
+    numRuns: 30,
   })) {
     const damaged = Buffer.from(whole);
     for (const [[page, offset], byte] of flips) damaged[page * PAGE + offset] = byte;

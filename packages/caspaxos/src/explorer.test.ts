@@ -31,14 +31,24 @@ const three: Setting = {
 };
 
 describe("three acceptors and two proposers, every interleaving", () => {
-  test("a register to which each appends a letter, in up to two rounds each, is linearizable", () => {
+  test("a register to which each appends a letter, and one tries again, is linearizable", () => {
+    const verdict = new Explorer({ ...three, rounds: [2, 1] }).run();
+    expect(verdict.violation).toBeUndefined();
+    expect(verdict.returned).toEqual(["x", "xy", "y", "yx"]);
+  });
+
+  test("a register to which each appends a letter, in up to two rounds each, is linearizable", {
+    tags: "long",
+  }, () => {
     const verdict = new Explorer(three).run();
     expect(verdict.violation).toBeUndefined();
     expect(verdict.returned).toEqual(["x", "xy", "y", "yx"]);
     expect(verdict.states).toBe(117_488);
   });
 
-  test("a register to which the first proposer appends twice is linearizable", () => {
+  test("a register to which the first proposer appends twice is linearizable", {
+    tags: "long",
+  }, () => {
     const letters = [[{ letter: "x" }, { letter: "z" }], [{ letter: "y" }]];
     const verdict = new Explorer({ ...three, letters, rounds: [2, 1] }).run();
     expect(verdict.violation).toBeUndefined();

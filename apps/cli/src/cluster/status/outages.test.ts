@@ -1,5 +1,8 @@
 // The verdict is compared with what the gets and puts of the SDK do, in clusters on virtual time.
 import type { Store } from "@coterie/client/core";
+import { encodeUtf8 } from "@coterie/core";
+import { partitionOf } from "@coterie/hash-ring";
+import { keyToken } from "@coterie/hash-ring/internal";
 import { Scenario, type ScenarioOptions, SdkProcess } from "@coterie/simulator/scenario";
 import {
   type Bucket,
@@ -14,8 +17,6 @@ import { type Outage, outagesOf, ringOf } from "./outages.ts";
 
 vi.setConfig({ testTimeout: 60_000 });
 
-/** Enough to meet each partition. */
-const KEYS = Array.from({ length: 48 }, (_, i) => `k${i}`);
 const PARTITIONS = 8;
 const SINGLE = { name: "single", n: 1, mode: BucketMode.LWW };
 const NAMES = { name: "names", n: 3, mode: BucketMode.LINEARIZABLE };
@@ -60,6 +61,16 @@ async function verdict(isOld = false): Promise<Outage[]> {
   return outagesOf(ring, sides, operators.listBuckets().buckets);
 }
 
+/** A key for each partition. */
+function keysOf(bucket: string, prefix: string): string[] {
+  const keys = new Map<number, string>();
+  for (let i = 0; keys.size < PARTITIONS; i++) {
+    const key = `${prefix}${i}`;
+    keys.set(partitionOf(keyToken(bucket, encodeUtf8(key)), PARTITIONS), key);
+  }
+  return [...keys.values()];
+}
+
 /** A line for each kind of request that really fails. Strict ones are tried only if all others succeed. */
 async function failures(store: Store, { name, mode }: Bucket, round: string): Promise<string[]> {
   const bucket = store.rawBucket(name);
@@ -68,15 +79,16 @@ async function failures(store: Store, { name, mode }: Bucket, round: string): Pr
     const options = strict ? { strict } : {};
     const calls = {
       reads: (key: string) => bucket.get(key, options),
-      writes: (key: string) => bucket.put(`${round}${key}`, value, "unseen", options),
+      writes: (key: string) => bucket.put(key, value, "unseen", options),
     };
     const lines: string[] = [];
     for (const [kind, call] of Object.entries(calls)) {
-      const results = await done(Promise.allSettled(KEYS.map((key) => call(key))));
+      const keys = keysOf(name, `${kind} of ${round} `);
+      const results = await done(Promise.allSettled(keys.map((key) => call(key))));
       const failed = results.filter((result) => result.status === "rejected");
       for (const { reason } of failed)
         expect(reason.code, reason).toMatch(/UNAVAILABLE|IN_DOUBT|OVERLOADED/);
-      if (failed.length > 0) lines.push(lineOf(name, kind, strict, failed.length === KEYS.length));
+      if (failed.length > 0) lines.push(lineOf(name, kind, strict, failed.length === keys.length));
     }
     if (lines.length > 0) return lines;
   }

@@ -1,6 +1,8 @@
 // Checks every package as a user gets it. The package is packed and checked by publint and are-the-types-wrong. Then it
 // is installed in an empty project outside the workspace, where the snippet of its README is run and type-checked.
-// If all checks pass, the files for a registry are kept in the folder that the argument names, if there is one.
+// If all checks pass, the files for a registry are kept in the folder that the argument names, if there is one. A release
+// names one. Without it, only the packages for use are installed alone, are-the-types-wrong checks a sample, and the
+// files for a registry are not installed together.
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -35,9 +37,16 @@ const USED_ALONE = [
 
 /** The other packages for use. All that are in neither list are parts of the store, and need no example. */
 const USED_WITH_STORE = ["client", "express-session", "keyv", "testing", "yjs"];
+const FOR_USE = [...USED_ALONE, ...USED_WITH_STORE];
+
+/** One program writes the manifests of all packages. The client has several entries, and keyv has a peer. */
+const SAMPLE_FOR_TYPES = ["client", "keyv"];
+
+const kept = process.argv[2];
+const isRelease = kept !== undefined;
 
 function faultsOfExample({ name, short, path }: WorkspacePackage): string[] {
-  if (![...USED_ALONE, ...USED_WITH_STORE].includes(short)) return [];
+  if (!FOR_USE.includes(short)) return [];
   const block = readmeSnippet(path);
   if (block === undefined) return ["no ```ts block in its README"];
   if (!USED_ALONE.includes(short)) return [];
@@ -146,18 +155,13 @@ try {
     const needed = withNeeds(packages, name).map((need) => tarballs.get(need.name) as Tarball);
     const faults = whole === undefined ? [] : strayDependencies(whole);
     for (const form of whole === undefined ? [tarball] : [tarball, whole]) {
-      faults.push(
-        ...strayFiles(form),
-        ...linksToNowhere(form),
-        ...(await lint(form)),
-        ...(await checkTypes(form)),
-      );
+      faults.push(...strayFiles(form), ...linksToNowhere(form), ...(await lint(form)));
+      const isInSample = form === (whole ?? tarball) && SAMPLE_FOR_TYPES.includes(form.of.short);
+      if (isRelease || isInSample) faults.push(...(await checkTypes(form)));
     }
-    report(`${name} alone`, [
-      ...faults,
-      ...faultsOfExample(tarball.of),
-      ...stranger.installAlone(whole === undefined ? needed : [whole], client),
-    ]);
+    if (isRelease || FOR_USE.includes(tarball.of.short))
+      faults.push(...stranger.installAlone(whole === undefined ? needed : [whole], client));
+    report(name, [...faults, ...faultsOfExample(tarball.of)]);
   }
   const coterie = packCoterie(join(outside, "packed"), { isForRegistry: true });
   report("the links of the manual in coterie", linksToNowhere({ path: coterie }));
@@ -185,9 +189,12 @@ try {
     stranger.combine([...new Map([...tarballs, ...selfContained]).values()]),
   );
   report("entries and README snippets type-check", stranger.typeCheck());
-  report("all packages in one project, with npm", stranger.installWithNpm([...tarballs.values()]));
-  const kept = process.argv[2];
-  if (kept !== undefined && failures === 0) {
+  if (isRelease)
+    report(
+      "all packages in one project, with npm",
+      stranger.installWithNpm([...tarballs.values()]),
+    );
+  if (isRelease && failures === 0) {
     // In two steps, so that an interruption leaves no folder that lacks a file.
     cpSync(join(outside, "packed"), `${kept}.partial`, { recursive: true });
     renameSync(`${kept}.partial`, kept);

@@ -13,7 +13,7 @@ import {
 } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { root } from "../workspace.ts";
 
@@ -66,7 +66,7 @@ function plant(file: string, ...lines: string[]): void {
 }
 
 function run(program: string, ...args: string[]): { failed: boolean; output: string } {
-  const { status, stdout, stderr } = spawnSync(join(root, "node_modules/.bin", program), args, {
+  const { status, stdout, stderr } = spawnSync(resolve(root, "node_modules/.bin", program), args, {
     cwd: copy,
     encoding: "utf8",
     env: { ...process.env, NO_COLOR: "1" },
@@ -75,7 +75,7 @@ function run(program: string, ...args: string[]): { failed: boolean; output: str
 }
 
 const cruise = (): { failed: boolean; output: string } =>
-  run("tsx", join(root, "tools/checks/imports.ts"), copy);
+  run(process.execPath, join(root, "tools/checks/imports.ts"), copy);
 
 describe("the cruiser of imports", () => {
   test("names every rule of its configuration when each is broken once", () => {
@@ -284,7 +284,7 @@ describe("the other checks", () => {
       "package coterie.v1;",
       "message bad {}",
     );
-    const { failed, output } = run("tsx", join(root, "tools/checks/proto.ts"), copy);
+    const { failed, output } = run(process.execPath, join(root, "tools/checks/proto.ts"), copy);
     expect(failed).toBe(true);
     expect(output).toContain("PascalCase");
   });
@@ -292,7 +292,7 @@ describe("the other checks", () => {
   test("buf catches a field that a release had and that is gone", () => {
     const file = join(copy, "proto/coterie/v1/kv.proto");
     writeFileSync(file, readFileSync(file, "utf8").replace(/^.* operation_id = .*\n/m, ""));
-    const { failed, output } = run("tsx", join(root, "tools/checks/proto.ts"), copy);
+    const { failed, output } = run(process.execPath, join(root, "tools/checks/proto.ts"), copy);
     expect(failed).toBe(true);
     expect(output).toContain('"operation_id"');
   });

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { root } from "../workspace.ts";
 
 function pack(...names: string[]) {
-  const args = ["--import", "tsx", "tools/packing/pack.ts", ...names];
+  const args = ["tools/packing/pack.ts", ...names];
   return spawnSync(process.execPath, args, { cwd: root, encoding: "utf8" });
 }
 

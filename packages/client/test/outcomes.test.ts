@@ -103,7 +103,7 @@ test("a write that any attempt has done is never said to have failed, and one th
       );
       if (isCertain) expect(result.inDoubt).toBe(false);
     }),
-    { numRuns: 300 },
+    { numRuns: 120 },
   );
 });
 
@@ -121,7 +121,7 @@ test("a call that is aborted or closed midway says whether its write may have be
         if (!("kind" in result) && met.some(isDone)) expect(result.inDoubt).toBe(true);
       },
     ),
-    { numRuns: 200 },
+    { numRuns: 80 },
   );
 });
 

@@ -4,15 +4,22 @@ import { playHistory, RULES } from "../test/play-history.ts";
 
 const SEEDS = 1_000;
 
-test("whatever replicas go through, a set has what a plain account of its operations says", () => {
-  for (let seed = 1; seed <= SEEDS; seed++)
-    expect(playHistory(seed), `seed ${seed}`).toBeUndefined();
-});
+for (const [seeds, tags] of [
+  [200, []],
+  [SEEDS, ["long"]],
+] as [number, string[]][]) {
+  describe(`in ${seeds} histories`, { tags }, () => {
+    test("whatever replicas go through, a set has what a plain account of its operations says", () => {
+      for (let seed = 1; seed <= seeds; seed++)
+        expect(playHistory(seed), `seed ${seed}`).toBeUndefined();
+    });
 
-test("whatever replicas go through, a counter has what a plain account of its increments says", () => {
-  for (let seed = 1; seed <= SEEDS; seed++)
-    expect(playCounts(seed), `seed ${seed}`).toBeUndefined();
-});
+    test("whatever replicas go through, a counter has what a plain account of its increments says", () => {
+      for (let seed = 1; seed <= seeds; seed++)
+        expect(playCounts(seed), `seed ${seed}`).toBeUndefined();
+    });
+  });
+}
 
 describe("each rule of counters is needed", () => {
   test.each(Object.keys(COUNT_RULES))("%s", (rule) => {

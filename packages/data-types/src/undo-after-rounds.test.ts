@@ -148,20 +148,23 @@ test("repeated undos do not pile up notes", () => {
   expect(sizeAfter(8)).toBe(sizeAfter(1));
 });
 
-test("in every order of steps, an undo puts back exactly the increments of its window", () => {
-  const explore = (steps: readonly Step[], left: number): string | undefined => {
-    const history = new CounterHistory(steps);
-    if (history.fault !== undefined || left === 0 || !history.hasLastStepChanged)
-      return history.fault;
-    const undos = UNDOS.flatMap((act) => steps.map((_, at): Step => [act, at, at + 1]));
-    for (const step of [...OTHERS.map((act): Step => [act]), ...undos]) {
-      const fault = explore([...steps, step], left - 1);
-      if (fault !== undefined) return fault;
-    }
-    return undefined;
-  };
-  expect(explore(DELETED, 4)).toBeUndefined();
-});
+for (const length of [3, 4])
+  test(`in every order of ${length} steps, an undo puts back exactly the increments of its window`, {
+    tags: length === 3 ? [] : ["long"],
+  }, () => {
+    const explore = (steps: readonly Step[], left: number): string | undefined => {
+      const history = new CounterHistory(steps);
+      if (history.fault !== undefined || left === 0 || !history.hasLastStepChanged)
+        return history.fault;
+      const undos = UNDOS.flatMap((act) => steps.map((_, at): Step => [act, at, at + 1]));
+      for (const step of [...OTHERS.map((act): Step => [act]), ...undos]) {
+        const fault = explore([...steps, step], left - 1);
+        if (fault !== undefined) return fault;
+      }
+      return undefined;
+    };
+    expect(explore(DELETED, length)).toBeUndefined();
+  });
 
 test("whatever rounds have dropped, no increment counts twice or is taken back twice", async () => {
   const act = fc.constantFrom(...OTHERS, ...UNDOS, ...UNDOS);

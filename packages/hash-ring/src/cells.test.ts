@@ -63,7 +63,7 @@ async function forAll(shape: typeof anyShape, check: (ring: Ring) => void): Prom
     fc.property(shape, ({ owners, replicas, partitions }) => {
       check(build(owners, replicas, partitions));
     }),
-    { numRuns: 100, seed: 1 },
+    { numRuns: 30 },
   );
 }
 

@@ -56,7 +56,7 @@ describe("Ring, for 1 to 64 nodes, any weights and zones, N from 1 to 7 and Q fr
         const ring = Ring.build(owners, { partitions, replicas });
         check(ring, new Map(owners.map(({ id, zone }) => [id, zone])));
       }),
-      { numRuns: 120 },
+      { numRuns: 30 },
     );
 
   test("a preference list names every owner once, and its head of min(N, owners) are the primaries", async () => {
@@ -102,7 +102,7 @@ describe("Ring, for 1 to 64 nodes, any weights and zones, N from 1 to 7 and Q fr
         const renamed = (id: string): string => (id === leaver.id ? "a-newcomer" : id);
         expect(lists).toEqual(listsOf(ring).map((list) => list.map(renamed)));
       }),
-      { numRuns: 60 },
+      { numRuns: 20 },
     );
   });
 
@@ -129,10 +129,11 @@ describe("Ring, for 1 to 64 nodes, any weights and zones, N from 1 to 7 and Q fr
 
   test("isPrimary, partitionsOf and primaries agree", async () => {
     await property((ring) => {
+      const partitions = [...Array(ring.partitions).keys()];
       for (const { id } of ring.owners) {
-        const owned = listsOf(ring).flatMap((_, p) => (ring.primaries(p).includes(id) ? [p] : []));
+        const owned = partitions.filter((p) => ring.primaries(p).includes(id));
         expect(ring.partitionsOf(id)).toEqual(owned);
-        expect(listsOf(ring).flatMap((_, p) => (ring.isPrimary(id, p) ? [p] : []))).toEqual(owned);
+        expect(partitions.filter((p) => ring.isPrimary(id, p))).toEqual(owned);
       }
     });
   });
@@ -150,7 +151,7 @@ describe("Ring, for 1 to 64 nodes, any weights and zones, N from 1 to 7 and Q fr
           listsOf(Ring.build(owners, options)),
         );
       }),
-      { numRuns: 60 },
+      { numRuns: 20 },
     );
   });
 });

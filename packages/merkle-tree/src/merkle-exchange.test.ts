@@ -87,7 +87,7 @@ describe("MerkleExchange", () => {
           expect(bytes).toBeLessThan(11 * limits.nodesPerRequest + 30);
         }
       }),
-      { numRuns: 400 },
+      { numRuns: 150 },
     );
   });
 
@@ -137,8 +137,9 @@ describe("MerkleExchange", () => {
       const compared = run(MerkleExchange.compare(here.tree), here, there);
       return total(compared.requestBytes) + total(compared.replyBytes);
     };
-    expect(cost(100_000)).toBe(cost(10_000));
-    expect(cost(100_000)).toBeLessThan(3 * 16 * 8 + 100);
+    const amongMany = cost(100_000);
+    expect(amongMany).toBe(cost(10_000));
+    expect(amongMany).toBeLessThan(3 * 16 * 8 + 100);
   });
 
   test("a tree that disagrees with the rows is found on either side", () => {

@@ -80,7 +80,8 @@ async function run(seed: number): Promise<string> {
 }
 
 describe("whatever the network does, a call has one result, is carried out at most once, and the link recovers", () => {
-  for (let seed = 1; seed <= 25; seed++) test(`seed ${seed}`, () => run(seed));
+  for (let seed = 1; seed <= 25; seed++)
+    test(`seed ${seed}`, { tags: seed <= 6 ? [] : ["long"] }, () => run(seed));
 
   test("the same seed gives the same run", async () => {
     expect(await run(3)).toBe(await run(3));

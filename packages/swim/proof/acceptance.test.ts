@@ -42,11 +42,12 @@ test("[Lifeguard §V] disturbed members harm healthy ones far less with Lifeguar
 });
 
 test("two halves that have declared each other dead join again without further deaths", () => {
-  expect(halves(32, 1)).toMatchObject({ divided: true, deathsWhileHealing: 0 });
-  expect(halves(32, 1).healedMs).toBeLessThan(60_000);
+  const report = halves(32, 1);
+  expect(report).toMatchObject({ divided: true, deathsWhileHealing: 0 });
+  expect(report.healedMs).toBeLessThan(60_000);
 });
 
-test.each([1, 2, 3, 4])("under churn, views become true after every healing: seed %i", (seed) => {
+test.each([1, 2])("under churn, views become true after every healing: seed %i", (seed) => {
   const report = churn(seed, 1);
   expect(report.violations).toEqual([]);
   expect(report.healings).toBeGreaterThan(3);

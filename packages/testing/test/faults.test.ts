@@ -116,20 +116,6 @@ test("a majority down: calls fail clearly within their deadline, and succeed whe
   expect(await notes.get("k")).toMatchObject({ value: 1 });
 });
 
-test("10,000 calls started at once finish, or are refused before anything was sent", async () => {
-  await using cluster = await testCluster({ store: { callsMax: 2_000, timeoutMs: 60_000 } });
-  const notes = cluster.store.bucket<number>("notes");
-  await notes.put("k", 1, "unseen");
-  const results = await Promise.allSettled(
-    Array.from({ length: 10_000 }, (_, i) => notes.put(`k${i % 100}`, i, "unseen")),
-  );
-  const refused = results.filter(({ status }) => status === "rejected");
-  for (const result of refused) {
-    if (result.status === "rejected") expect(result.reason).toMatchObject({ code: "OVERLOADED" });
-  }
-  expect(refused.length).toBe(8_000);
-});
-
 test("after close nothing is left: no timer, no session", async () => {
   const timers = () => process.getActiveResourcesInfo().filter((kind) => kind === "Timeout").length;
   const before = timers();

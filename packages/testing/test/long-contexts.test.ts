@@ -17,6 +17,7 @@ const WRITERS: Readonly<Record<string, (store: Store) => Write>> = {
 
 test.each(Object.entries(WRITERS))(
   "the contexts of two stores that write %s in turns, and never read it, stop growing",
+  { tags: "long" },
   async (_, open) => {
     await using cluster = await testCluster({ nodes: 1, store: { timeoutMs: 60_000 } });
     const writers = [open(cluster.store), open(await cluster.via("a"))];

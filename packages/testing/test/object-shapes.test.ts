@@ -65,7 +65,7 @@ function newShapesIn(log: string): Map<string, number> {
 
 // `{ ...object, added }` gives each result a shape of its own, which makes all code slow that reads it. With the spread
 // in second place, V8 reuses one shape (docs/decisions/0024).
-test("no request makes a new shape of object each time", async () => {
+test("no request makes a new shape of object each time", { tags: "long" }, async () => {
   const directory = mkdtempSync(join(tmpdir(), "coterie-shapes-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const file = join(directory, "v8.log");

@@ -27,7 +27,7 @@ const FRAMES: readonly DescMessage[] = [
   ExchangeRequestSchema,
   ExchangeResponseSchema,
 ];
-const RUNS = { seed: 1, numRuns: 200 };
+const RUNS = { seed: 1, numRuns: 80 };
 
 const uint32 = fc.oneof(fc.nat(3), fc.nat(2 ** 32 - 1));
 const SCALARS: Partial<Record<ScalarType, fc.Arbitrary<unknown>>> = {

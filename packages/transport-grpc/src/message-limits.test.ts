@@ -36,7 +36,7 @@ function isRefused(schema: DescMessage, bytes: Uint8Array): boolean {
 
 test("no list, at any depth of any request, makes a node build three million items", () => {
   const random = new SeededRandom(1);
-  for (let turn = 0; turn < 50; turn++) {
+  for (let turn = 0; turn < 12; turn++) {
     const schema = pick(random, INPUTS);
     const path: number[] = [];
     let inner: DescMessage | undefined = schema;

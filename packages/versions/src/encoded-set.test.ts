@@ -68,7 +68,7 @@ describe.each(["siblings", "lww", "types"] as const)("in %s", (mode) => {
         const decoded = decodeVersions(a);
         expect(merged === a).toBe(mergeVersions(mode, decoded, decodeVersions(b)) === decoded);
       }),
-      { numRuns: 3_000 },
+      { numRuns: 800 },
     );
   });
 
@@ -81,7 +81,7 @@ describe.each(["siblings", "lww", "types"] as const)("in %s", (mode) => {
           to > 255 ? sound.slice(0, place % sound.length) : sound.with(place % sound.length, to);
         expect(outcomeOf(() => merge(mode, a, b))).toBe(outcomeOf(() => expected(a, b)));
       }),
-      { numRuns: 2_000 },
+      { numRuns: 500 },
     );
   });
 

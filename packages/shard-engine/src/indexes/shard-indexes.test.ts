@@ -131,9 +131,10 @@ function expectedPositions(
   return [...new Set(positions)].sort();
 }
 
-test.each([1, 2, 3, 4])(
-  "every answer has exactly the entries of the rows, whatever happens (seed %i)",
-  (seed) => {
+for (const seed of [1, 2, 3, 4])
+  test(`every answer has exactly the entries of the rows, whatever happens (seed ${seed})`, {
+    tags: seed === 1 ? [] : ["long"],
+  }, () => {
     const random = new SeededRandom(seed);
     let shard = start({ ring: ring(1) });
     const other = start({ self: "b", ring: ring(1) }).engine;
@@ -201,8 +202,7 @@ test.each([1, 2, 3, 4])(
     setIndexes(engine);
     maintain(engine);
     expect([storedEntries(store), engine.stats().indexes]).toEqual([[], undefined]);
-  },
-);
+  });
 
 describe("a scan", () => {
   const { engine } = filled(600, BY_AGE);

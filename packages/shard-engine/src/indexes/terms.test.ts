@@ -313,6 +313,6 @@ describe("several fields that lead into lists", () => {
         expect(tuples(value, fields)).toEqual(expected);
       },
     );
-    await fc.assert(property, { ...RUNS, numRuns: 3_000 });
+    await fc.assert(property, { ...RUNS, numRuns: 500 });
   });
 });

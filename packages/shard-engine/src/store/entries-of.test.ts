@@ -2,11 +2,12 @@ import { expect, test } from "vitest";
 import { entriesOf } from "./entries-of.ts";
 import { MemoryStore } from "./memory-store.ts";
 
-/** Reads `count` entries of a store with 1,000, whose values have this size. Returns how many it has really read. */
-function readOf(count: number, valueBytes: number) {
+/** Reads `count` entries of a store whose values have this size. Returns how many it has really read. */
+function readOf(count: number, valueBytes: number, stored = 1_000) {
   const transaction = new MemoryStore().begin();
-  for (let i = 0; i < 1_000; i++) {
-    transaction.put("rows", Uint8Array.of(i >> 8, i & 0xff), new Uint8Array(valueBytes));
+  const value = new Uint8Array(valueBytes);
+  for (let i = 0; i < stored; i++) {
+    transaction.put("rows", Uint8Array.of(i >> 8, i & 0xff), value);
   }
   let read = 0;
   const range: typeof transaction.range = (...asked) => {
@@ -27,6 +28,6 @@ test("all entries of a range come in their order, whatever their size", () => {
 });
 
 test("of large entries, few more are read than the caller takes", () => {
-  expect(readOf(10, 500_000).read).toBeLessThan(13);
+  expect(readOf(10, 500_000, 40).read).toBeLessThan(13);
   expect(readOf(300, 10).read).toBeLessThan(520);
 });

@@ -181,14 +181,14 @@ describe("room", () => {
     for (let at = 0; at < count; at++) yield make(`b${at}`);
   }
 
-  test("after a million names, only a dropped name can get a bucket", () => {
+  test("after a million names, only a dropped name can get a bucket", { tags: "long" }, () => {
     const catalog = new BucketCatalog();
     catalog.merge(times(999_999, (name) => markOfDrop(name, 1)));
     expect(catalog.whyNoRoom("new")).toBeUndefined();
     catalog.merge([defaultBucket("last")]);
     expect(catalog.whyNoRoom("new")).toContain("limit of 1000000 names");
     expect(catalog.whyNoRoom("b7")).toBeUndefined();
-  }, 60_000);
+  });
 
   test("large definitions fill the catalog before they fill a message, and drops make room", () => {
     const catalog = new BucketCatalog();

@@ -73,24 +73,36 @@ class Server {
   }
 }
 
-test("under any load, the node accepts about as many requests as it can answer in time", async () => {
+async function expectAsManyAsInTime(
+  capacity: number,
+  times: number,
+  timeoutMs: number,
+  seed: number,
+): Promise<void> {
+  const server = new Server(capacity);
+  const offered = times * capacity;
+  const onset = await server.offer(offered, 2 * timeoutMs, timeoutMs, seed);
+  expect(onset.late).toBe(0);
+  const { inTime, late, refused } = await server.offer(offered, 6_000, timeoutMs, seed);
+  expect(late).toBe(0);
+  // Requests that still run at the end are neither in time nor late yet.
+  expect(inTime).toBeGreaterThan(0.9 * (6 - timeoutMs / 2_000) * capacity);
+  expect(refused).toBeGreaterThan((times - 1) * capacity);
+}
+
+test("under three times its capacity, the node accepts about as many requests as it can answer in time", () =>
+  expectAsManyAsInTime(500, 3, 1_000, 1));
+
+test("under any load, the node accepts about as many requests as it can answer in time", {
+  tags: "long",
+}, async () => {
   await fc.assert(
     fc.property(
       fc.integer({ min: 500, max: 2_000 }),
       fc.double({ min: 1.3, max: 6, noNaN: true }),
       fc.integer({ min: 500, max: 3_000 }),
       fc.integer({ min: 1, max: 1_000 }),
-      async (capacity, times, timeoutMs, seed) => {
-        const server = new Server(capacity);
-        const offered = times * capacity;
-        const onset = await server.offer(offered, 2 * timeoutMs, timeoutMs, seed);
-        expect(onset.late).toBe(0);
-        const { inTime, late, refused } = await server.offer(offered, 6_000, timeoutMs, seed);
-        expect(late).toBe(0);
-        // Requests that still run at the end are neither in time nor late yet.
-        expect(inTime).toBeGreaterThan(0.9 * (6 - timeoutMs / 2_000) * capacity);
-        expect(refused).toBeGreaterThan((times - 1) * capacity);
-      },
+      expectAsManyAsInTime,
     ),
     { numRuns: 4, endOnFailure: true },
   );

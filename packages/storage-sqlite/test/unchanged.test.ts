@@ -133,6 +133,10 @@ test.runIf(mountTmpfs(full, 8))(
   },
 );
 
+// A suite whose tests are all filtered out runs no hook, and so would not unmount it.
+const mounted = join(root, "read-only");
+const isMounted = mountTmpfs(mounted, 8);
+
 describe("the check of a backup", () => {
   test.each(["backup", "stopped"] as const)("has created nothing at any moment: %s", (state) => {
     const backup = copyOf(state);
@@ -157,9 +161,8 @@ describe("the check of a backup", () => {
     expect(() => checkNodeBackup(backup, {})).toThrow(`${SECOND} is missing: use another backup`);
   });
 
-  const mounted = join(root, "read-only");
   // Mounting a file system needs root and Linux. Elsewhere this test is reported as skipped.
-  test.runIf(mountTmpfs(mounted, 8))("works on a read-only mount", () => {
+  test.runIf(isMounted)("works on a read-only mount", () => {
     cpSync(join(root, "backup"), mounted, { recursive: true });
     execFileSync("mount", ["-o", "remount,ro", mounted]);
     expect(() => checkNodeBackup(mounted, {})).not.toThrow();

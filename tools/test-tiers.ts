@@ -11,7 +11,7 @@ export const SLOW: Readonly<Record<string, readonly string[]>> = {
   // Explorers, and long runs of random cases.
   "packages/backup": ["test/log"],
   "packages/caspaxos": ["src/explorer", "src/schedule"],
-  "packages/client": ["test/attempt-orders"],
+  "packages/client": ["test/attempt-orders", "test/windows"],
   "packages/node": ["test/collection-explorer"],
   "packages/quorum": [
     "src/linearizable/explorer",
@@ -39,9 +39,10 @@ export const SLOW: Readonly<Record<string, readonly string[]>> = {
     "test/faults",
     "test/long-contexts",
     "test/object-shapes",
+    "test/time",
   ],
   "packages/transport-grpc": ["src/codec", "src/compression", "src/receive-window", "src/resets"],
-  "apps/gateway": ["test/neighbours", "test/server"],
+  "apps/gateway": ["test/collections", "test/keys", "test/neighbours", "test/server"],
   // Real files that are damaged or copied, and many threads and processes that are started or killed.
   "packages/storage-sqlite": [
     "src/files/private-files",
@@ -63,12 +64,27 @@ export const SLOW: Readonly<Record<string, readonly string[]>> = {
     "src/cluster/status/outages",
     "src/develop/lab-command",
     "src/develop/simulate/simulate-command",
+    "src/import-export/read-records",
     "src/launcher",
   ],
   // Every scene played to its end, and pages in a browser.
-  "apps/lab": ["src/scenes/answers", "test/other-pages", "test/page", "test/reloads"],
+  "apps/lab": [
+    "src/page/visit",
+    "src/world/verdict",
+    "src/scenes/answers",
+    "test/other-pages",
+    "test/page",
+    "test/reloads",
+  ],
   // Each runs compilers over many files.
-  tools: ["checks/planted", "packing/pack", "reference/reference-pages", "site/site"],
+  tools: [
+    "checks/planted",
+    "checks/request-paths",
+    "checks/short-way",
+    "packing/pack",
+    "reference/reference-pages",
+    "site/site",
+  ],
 };
 
 /** Of the simulator's scenarios, only this sample for each feature is in the quick tier. */

@@ -4,5 +4,6 @@ import { releasedBuild, withoutRelease } from "../releases/released-build.ts";
 
 // Beside the many nodes of these tests, this build would take longer than a test may wait for it.
 if (withoutRelease === undefined) await releasedBuild();
-const args = ["run", "test", "--only", "--concurrency=1", "--continue", "--", "--tagsFilter=long"];
+const suites = ["run", "test", "test:tools", "--only", "--concurrency=1", "--continue"];
+const args = [...suites, "--", "--tagsFilter=long"];
 process.exitCode = spawnSync("turbo", args, { stdio: "inherit" }).status ?? 1;

@@ -9,17 +9,17 @@ import { CoterieProvider } from "@coterie/yjs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { Doc } from "yjs";
 import { PATIENCE_MS } from "../support/eventually.ts";
-import { RealCluster } from "../support/real-cluster.ts";
+import { MemoryCluster } from "../support/memory-cluster.ts";
 import { keyvCases } from "./keyv-cases.ts";
 import { overloadCases } from "./overload-cases.ts";
 import { sessionCases } from "./session-cases.ts";
 import { yjsCases } from "./yjs-cases.ts";
 
-let cluster: RealCluster;
+let cluster: MemoryCluster;
 let store: Store;
 let otherStore: Store;
 beforeAll(async () => {
-  cluster = await RealCluster.start();
+  cluster = await MemoryCluster.start();
   [store, otherStore] = await Promise.all([cluster.connect(), cluster.connect()]);
 });
 afterAll(() => {

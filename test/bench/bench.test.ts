@@ -4,12 +4,13 @@ import { type BenchResult, PLAN_DEFAULTS, runBench } from "@coterie/bench";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { runSkeleton } from "../proof/skeleton/run-skeleton.ts";
 import { command } from "../support/coterie-process.ts";
-import { RealCluster, temporaryDirectory } from "../support/real-cluster.ts";
+import { MemoryCluster } from "../support/memory-cluster.ts";
+import { temporaryDirectory } from "../support/real-cluster.ts";
 import { refusingAddress } from "../support/refusing-address.ts";
 
-let cluster: RealCluster;
+let cluster: MemoryCluster;
 beforeAll(async () => {
-  cluster = await RealCluster.start(3);
+  cluster = await MemoryCluster.start(3);
 });
 afterAll(() => cluster.stop());
 

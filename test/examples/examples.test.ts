@@ -7,15 +7,15 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { readmeSnippet } from "../../tools/checks/readme-snippet.ts";
+import { MemoryCluster } from "../support/memory-cluster.ts";
 import { withTsx } from "../support/readme-block.ts";
-import { RealCluster } from "../support/real-cluster.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const run = promisify(execFile);
 
-let cluster: RealCluster;
+let cluster: MemoryCluster;
 beforeAll(async () => {
-  cluster = await RealCluster.start();
+  cluster = await MemoryCluster.start();
 });
 afterAll(() => cluster.stop());
 

@@ -10,15 +10,15 @@ import { freePorts } from "@coterie/local-cluster";
 import { afterAll, beforeAll, expect, type TestContext, test } from "vitest";
 import { CoterieProcess, coterie } from "../support/coterie-process.ts";
 import { eventually, PATIENCE_MS } from "../support/eventually.ts";
-import { RealCluster } from "../support/real-cluster.ts";
+import { MemoryCluster } from "../support/memory-cluster.ts";
 import { launchBrowser } from "../support/visit.ts";
 
 const root = join(import.meta.dirname, "../..");
 const started: CoterieProcess[] = [];
-let cluster: RealCluster;
+let cluster: MemoryCluster;
 
 beforeAll(async () => {
-  cluster = await RealCluster.start();
+  cluster = await MemoryCluster.start();
   for (const name of ["todos", "jobs"])
     await cluster.run(["bucket", "create", name, "--mode", "linearizable"]);
 });

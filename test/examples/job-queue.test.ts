@@ -6,7 +6,7 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
-import { RealCluster } from "../support/real-cluster.ts";
+import { MemoryCluster } from "../support/memory-cluster.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
@@ -21,7 +21,7 @@ function save(name: string): string {
 }
 
 test("the workers of the manual's job queue finish all jobs although one of them is killed", async () => {
-  const cluster = await RealCluster.start();
+  const cluster = await MemoryCluster.start();
   onTestFinished(() => cluster.stop());
   const start = (file: string) => {
     const child = spawn(process.execPath, ["--import", "tsx", file], {

@@ -1,13 +1,13 @@
 import { encodeUtf8 } from "@coterie/core";
 import { adminClient } from "@coterie/transport-grpc";
 import { eventually } from "../support/eventually.ts";
-import type { RealCluster } from "../support/real-cluster.ts";
+import type { Cluster } from "../support/real-cluster.ts";
 
 /** Number of questions at the same time. */
 const CONCURRENCY = 16;
 
 /** Resolves when no node keeps hints any more. The result is how long that took, in seconds. */
-export async function hintsDrained(cluster: RealCluster, timeoutMs?: number): Promise<number> {
+export async function hintsDrained(cluster: Cluster, timeoutMs?: number): Promise<number> {
   const beganMs = performance.now();
   const client = adminClient(cluster.nodes[0]!.address);
   try {
@@ -29,7 +29,7 @@ export async function hintsDrained(cluster: RealCluster, timeoutMs?: number): Pr
 
 /** Returns sentences about writes that a primary of their key lacks. Each primary is asked. */
 export async function missingCopies(
-  cluster: RealCluster,
+  cluster: Cluster,
   bucket: string,
   keys: Iterable<string>,
 ): Promise<string[]> {

@@ -2,7 +2,7 @@
 import { rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { eventually } from "./eventually.ts";
-import type { RealCluster } from "./real-cluster.ts";
+import type { Cluster, RealCluster } from "./real-cluster.ts";
 
 const MOVE_MS_MAX = 1_800_000;
 const POLL_MS = 200;
@@ -21,7 +21,7 @@ export async function secondsOf(work: () => Promise<unknown>): Promise<number> {
   return (performance.now() - beganMs) / 1_000;
 }
 
-export async function succeed(cluster: RealCluster, ...args: string[]): Promise<void> {
+export async function succeed(cluster: Cluster, ...args: string[]): Promise<void> {
   const { code, stderr } = await cluster.run(args);
   if (code !== 0) throw new Error(`${args.join(" ")} ended with ${code}: ${stderr}`);
 }

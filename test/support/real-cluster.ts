@@ -22,10 +22,19 @@ export const PARTITIONS = Number(process.env["TEST_PARTITIONS"] ?? 1_024);
 /** Where clusters keep their data. Tests prefer memory (see `vitest.config.ts`), and proofs use the disk. */
 export const DATA_PARENT = process.env["TEST_DATA_PARENT"] ?? tmpdir();
 
-/** Creates a temporary directory. `remove` deletes it. */
+const directories = new Set<string>();
+const removeDirectory = (path: string): void => {
+  directories.delete(path);
+  rmSync(path, { recursive: true, force: true });
+};
+// A suite that is skipped, or that fails at its start, does not clean up.
+process.on("exit", () => directories.forEach(removeDirectory));
+
+/** Creates a temporary directory. `remove` deletes it, and otherwise the end of this process does. */
 export function temporaryDirectory(parent = tmpdir()): { path: string; remove: () => void } {
   const path = mkdtempSync(join(parent, "coterie-test-"));
-  return { path, remove: () => rmSync(path, { recursive: true, force: true }) };
+  directories.add(path);
+  return { path, remove: () => removeDirectory(path) };
 }
 
 export interface RealNode {
@@ -46,12 +55,69 @@ export interface Place {
   readonly region?: string;
 }
 
-/**
- * A local cluster in a temporary directory, and commands against it. Its nodes can be killed and started one by one.
- */
-export class RealCluster {
-  readonly nodes: readonly RealNode[];
+/** Nodes that listen on this machine, a temporary directory, and commands against the nodes. */
+export abstract class Cluster {
+  abstract readonly nodes: readonly { readonly id: string; readonly address: string }[];
   readonly #directory = temporaryDirectory(DATA_PARENT);
+
+  abstract kill(...ids: string[]): Promise<void>;
+  abstract restart(...ids: string[]): Promise<void>;
+  abstract settled(): Promise<void>;
+  protected abstract stopNodes(): Promise<void>;
+
+  /** The value for `--cluster`. */
+  get addresses(): string {
+    return this.nodes.map(({ address }) => address).join(",");
+  }
+
+  get directory(): string {
+    return this.#directory.path;
+  }
+
+  /**
+   * Carries out a command of `coterie` against all nodes. `program` is the program of another build, which runs in its
+   * own process.
+   */
+  run(
+    args: readonly string[],
+    { stdin, program: other }: Pick<SpawnOptions, "stdin" | "program"> = {},
+  ): Promise<Finished> {
+    if (other === undefined) return command(args, this.addresses, stdin);
+    return coterie(args, { program: other, env: { COTERIE_CLUSTER: this.addresses } });
+  }
+
+  /**
+   * Carries out `user set` or `user revoke`, and repeats it until every node has heard of it. A node that is slow for a
+   * moment leaves the command in doubt. Resolves to what the command has printed.
+   */
+  async changeUser(...args: string[]): Promise<string> {
+    const { code, stdout, stderr } = await eventually(async () => {
+      const ended = await this.run(["user", ...args]);
+      if (/did not answer|too few nodes answer/.test(ended.stderr)) throw new Error(ended.stderr);
+      return ended;
+    });
+    if (code !== 0) throw new Error(`user ${args.join(" ")} ended with ${code}: ${stderr}`);
+    return stdout;
+  }
+
+  /** Connects the SDK to all nodes. Its calls have more time than by default, because the machine may be very busy. */
+  connect(): Promise<Store> {
+    return connect(this.addresses, { timeoutMs: PATIENCE_MS });
+  }
+
+  /** Stops all nodes and removes all data. */
+  async stop(): Promise<void> {
+    await this.stopNodes();
+    this.#directory.remove();
+  }
+}
+
+/**
+ * A cluster with a process for each node. A node takes a second of CPU to start, so a test that needs no signals, files,
+ * logs or TLS of a node uses `MemoryCluster`.
+ */
+export class RealCluster extends Cluster {
+  readonly nodes: readonly RealNode[];
   readonly #cluster: LocalCluster;
   /** Options of the nodes that are started from now on. */
   options: readonly string[];
@@ -69,6 +135,7 @@ export class RealCluster {
     owners: number | "founded",
     programOf: (id: string) => string,
   ) {
+    super();
     this.options = options;
     this.programOf = programOf;
     const partitions = ["--partitions", String(PARTITIONS)];
@@ -143,15 +210,6 @@ export class RealCluster {
     }
   }
 
-  /** The value for `--cluster`. */
-  get addresses(): string {
-    return this.nodes.map(({ address }) => address).join(",");
-  }
-
-  get directory(): string {
-    return this.#directory.path;
-  }
-
   node(id: string): RealNode {
     return this.nodes.find((node) => node.id === id)!;
   }
@@ -192,41 +250,8 @@ export class RealCluster {
     return readFileSync(this.process(id).spec.logFile, "utf8");
   }
 
-  /**
-   * Carries out a command of `coterie` against all nodes. `program` is the program of another build, which runs in its
-   * own process.
-   */
-  run(
-    args: readonly string[],
-    { stdin, program: other }: Pick<SpawnOptions, "stdin" | "program"> = {},
-  ): Promise<Finished> {
-    if (other === undefined) return command(args, this.addresses, stdin);
-    return coterie(args, { program: other, env: { COTERIE_CLUSTER: this.addresses } });
-  }
-
-  /**
-   * Carries out `user set` or `user revoke`, and repeats it until every node has heard of it. A node that is slow for a
-   * moment leaves the command in doubt. Resolves to what the command has printed.
-   */
-  async changeUser(...args: string[]): Promise<string> {
-    const { code, stdout, stderr } = await eventually(async () => {
-      const ended = await this.run(["user", ...args]);
-      if (/did not answer|too few nodes answer/.test(ended.stderr)) throw new Error(ended.stderr);
-      return ended;
-    });
-    if (code !== 0) throw new Error(`user ${args.join(" ")} ended with ${code}: ${stderr}`);
-    return stdout;
-  }
-
-  /** Connects the SDK to all nodes. Its calls have more time than by default, because the machine may be very busy. */
-  connect(): Promise<Store> {
-    return connect(this.addresses, { timeoutMs: PATIENCE_MS });
-  }
-
-  /** Stops all nodes and removes all data. */
-  async stop(): Promise<void> {
-    await this.#cluster.stop();
-    this.#directory.remove();
+  protected stopNodes(): Promise<void> {
+    return this.#cluster.stop();
   }
 }
 

@@ -5,7 +5,7 @@ import { createServer, type Server } from "node:tls";
 import { fileURLToPath } from "node:url";
 import { type ConnectOptions, connect } from "@coterie/client";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
-import { RealCluster } from "../../support/real-cluster.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
 
 const pem = (name: string): string =>
   fileURLToPath(
@@ -13,7 +13,7 @@ const pem = (name: string): string =>
   );
 const CA = pem("certificate");
 
-let cluster: RealCluster;
+let cluster: MemoryCluster;
 const proxies: Server[] = [];
 let address: string;
 
@@ -33,7 +33,7 @@ async function startProxy(host: string): Promise<number> {
 }
 
 beforeAll(async () => {
-  cluster = await RealCluster.start();
+  cluster = await MemoryCluster.start();
   address = `localhost:${await startProxy("127.0.0.1")}`;
 });
 afterEach(() => vi.unstubAllEnvs());

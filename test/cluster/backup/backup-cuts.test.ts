@@ -2,16 +2,17 @@ import { join } from "node:path";
 import type { LinearizableBucket, Store } from "@coterie/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { eventually } from "../../support/eventually.ts";
-import { RealCluster, temporaryDirectory } from "../../support/real-cluster.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
+import { temporaryDirectory } from "../../support/real-cluster.ts";
 
 const ACCOUNTS = Array.from({ length: 40 }, (_, at) => `a${at}`);
 const directory = temporaryDirectory();
 
-let cluster: RealCluster;
+let cluster: MemoryCluster;
 let store: Store;
 let bank: LinearizableBucket<number>;
 beforeAll(async () => {
-  cluster = await RealCluster.start(3);
+  cluster = await MemoryCluster.start(3, { partitions: 16 });
   store = await cluster.connect();
   bank = store.bucket<number>("bank", { mode: "linearizable" });
   for (const key of ACCOUNTS) await eventually(() => bank.put(key, 100));

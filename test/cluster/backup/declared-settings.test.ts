@@ -1,14 +1,11 @@
 import { join } from "node:path";
 import { connect } from "@coterie/client";
-import { freePorts } from "@coterie/local-cluster";
 import { expect, onTestFinished, test } from "vitest";
 import { PATIENCE_MS } from "../../support/eventually.ts";
-import { RealCluster } from "../../support/real-cluster.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
 
-async function clusterIn(region: string): Promise<RealCluster> {
-  const [port] = await freePorts(1);
-  const place = { listen: `127.0.0.1:${port}`, via: [], region };
-  const cluster = await RealCluster.startAt([place], ["--replicas-default", "1"]);
+async function clusterIn(region: string): Promise<MemoryCluster> {
+  const cluster = await MemoryCluster.start(1, { regions: [region] });
   onTestFinished(() => cluster.stop());
   return cluster;
 }

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { localDirectory } from "../../../apps/cli/src/backup/local-directory.ts";
 import { CoterieProcess } from "../../support/coterie-process.ts";
 import { eventually } from "../../support/eventually.ts";
-import { RealCluster } from "../../support/real-cluster.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
 
 /** Where the commands of the manual would copy this directory to. */
 function targetsOfCopy(live: string): string[] {
@@ -20,7 +20,10 @@ function targetsOfCopy(live: string): string[] {
 }
 
 test("a following backup that is killed continues, also after a restart of its cluster, and restores all of it", async () => {
-  const [old, fresh] = await Promise.all([RealCluster.start(1), RealCluster.start(1)]);
+  const [old, fresh] = await Promise.all([
+    MemoryCluster.start(1, { partitions: 16 }),
+    MemoryCluster.start(1, { partitions: 16 }),
+  ]);
   onTestFinished(() => old.stop());
   onTestFinished(() => fresh.stop());
   const backup = ["backup", "--whole-cluster", join(old.directory, "live")];

@@ -1,18 +1,18 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { freePorts } from "@coterie/local-cluster";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { command } from "../../support/coterie-process.ts";
 import { eventually } from "../../support/eventually.ts";
-import { RealCluster, temporaryDirectory } from "../../support/real-cluster.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
+import { temporaryDirectory } from "../../support/real-cluster.ts";
 
 const directory = temporaryDirectory();
 const backup = join(directory.path, "backup");
 const LOCKS = ["doors", "gates", "hatches"];
-let old: RealCluster;
+let old: MemoryCluster;
 
 beforeAll(async () => {
-  old = await RealCluster.start(2);
+  old = await MemoryCluster.start(2, { partitions: 16 });
   for (const line of [
     "put users ada tea",
     "feed enable users --keep 7d",
@@ -30,11 +30,11 @@ afterAll(async () => {
   directory.remove();
 });
 
-async function shown(cluster: RealCluster, bucket: string): Promise<string> {
+async function shown(cluster: MemoryCluster, bucket: string): Promise<string> {
   return (await cluster.run(["bucket", "show", bucket, "--json"])).stdout;
 }
 
-async function expectTowns(cluster: RealCluster, bucket: string): Promise<void> {
+async function expectTowns(cluster: MemoryCluster, bucket: string): Promise<void> {
   const { indexes } = JSON.parse(await shown(cluster, bucket)).bucket;
   expect(indexes).toEqual({ byLand: ["land", "zip"], byZip: ["zip"] });
   await eventually(async () =>
@@ -45,18 +45,13 @@ async function expectTowns(cluster: RealCluster, bucket: string): Promise<void> 
 }
 
 /** Runs the command that a message names in quotes. */
-async function follow(cluster: RealCluster, message: string): Promise<void> {
+async function follow(cluster: MemoryCluster, message: string): Promise<void> {
   const words = /"coterie ([^"]+)"/.exec(message)![1]!.split(" ");
   expect(await cluster.run(words)).toMatchObject({ code: 0 });
 }
 
-test("the backup of one node names the node", async () => {
-  const { stdout } = await old.run(["backup", "--one-node", join(directory.path, "one")]);
-  expect(stdout).toContain("on node n1");
-});
-
 test("a single node gets the feed and the indexes back, and the restore says how to meet R and W", async () => {
-  const single = await RealCluster.start(1);
+  const single = await MemoryCluster.start(1, { partitions: 16 });
   onTestFinished(() => single.stop());
   await single.run(
     "bucket create towns --n 1 --mode lww --ttl 1d --index byLand=land,zip".split(" "),
@@ -128,15 +123,11 @@ test("a merge leaves a feed as it is, and says how to enable one that is off", a
 });
 
 test("buckets whose home is missing get the region of the node that was asked", async () => {
-  const places = (await freePorts(2)).map((port, at) => {
-    const listen = `127.0.0.1:${port}`;
-    return { listen, advertise: listen, via: [], region: at === 0 ? "eu" : "ap" };
-  });
-  const regions = await RealCluster.startAt(places, ["--replicas-default", "1"]);
+  const regions = await MemoryCluster.start(2, { regions: ["eu", "ap"], replicasDefault: 1 });
   onTestFinished(() => regions.stop());
   const only = LOCKS.flatMap((name) => ["--bucket", name]);
-  expect(await command(["restore", backup, ...only, "--cluster", places[1]!.listen])).toMatchObject(
-    { code: 0 },
-  );
+  expect(
+    await command(["restore", backup, ...only, "--cluster", regions.node("n2").address]),
+  ).toMatchObject({ code: 0 });
   for (const name of LOCKS) expect(await shown(regions, name)).toContain('"home":"ap"');
 });

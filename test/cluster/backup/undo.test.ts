@@ -7,14 +7,15 @@ import { localDirectory } from "../../../apps/cli/src/backup/local-directory.ts"
 import { valueIn } from "../../bad-network/trial.ts";
 import { CoterieProcess } from "../../support/coterie-process.ts";
 import { eventually, PATIENCE_MS } from "../../support/eventually.ts";
-import { RealCluster, temporaryDirectory } from "../../support/real-cluster.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
+import { temporaryDirectory } from "../../support/real-cluster.ts";
 
-let cluster: RealCluster;
+let cluster: MemoryCluster;
 let store: Store;
 const directory = temporaryDirectory();
 
 beforeAll(async () => {
-  cluster = await RealCluster.start(3, ["--partitions", "16"]);
+  cluster = await MemoryCluster.start(3, { partitions: 16 });
   store = await cluster.connect();
 });
 

@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { eventually } from "../../support/eventually.ts";
-import { RealCluster } from "../../support/real-cluster.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
 
-let cluster: RealCluster;
+let cluster: MemoryCluster;
 beforeAll(async () => {
-  cluster = await RealCluster.start();
+  cluster = await MemoryCluster.start();
 });
 afterAll(() => cluster.stop());
 
@@ -13,16 +13,6 @@ afterAll(() => cluster.stop());
 async function run(line: string): Promise<string> {
   const { code, stdout, stderr } = await cluster.run(line.split(" "));
   return `${code}: ${stdout}\n${stderr}`.trim();
-}
-
-/** Runs the commands that the refusal of a change names. */
-async function follow(refused: string, names: Record<string, string>): Promise<void> {
-  const advice = await run(refused);
-  const lines = [...advice.matchAll(/^ +coterie (.*)$/gm)].map(([, line]) => line!);
-  expect([advice[0], lines.length], advice).toEqual(["2", 4]);
-  for (const line of lines) {
-    expect(await run(line.replace(/\S+/g, (word) => names[word] ?? word)), line).toMatch(/^0: /);
-  }
 }
 
 test("a bucket that is dropped while a node is down stays away, until a restore names it", async () => {
@@ -52,13 +42,9 @@ test("a bucket that is dropped while a node is down stays away, until a restore 
   expect(await run("get accounts alice")).toMatch(/^0: ten/);
 });
 
-test("r and the time to live change at once, and N and the mode by the commands in the error", async () => {
+test("r and the time to live change at once", async () => {
   await run("put notes k text");
   expect(await run("bucket set notes --r 3 --ttl 1h")).toMatch(/^0: changed: .*R=3 W=2.* 1h/);
   expect(await run("bucket set notes --r 3 --ttl 60m")).toMatch(/^0: was set already: .* 1h$/);
-  await follow("bucket set notes --n 2", { DIRECTORY: join(cluster.directory, "for-n") });
-  const names = { NEW_NAME: "notes2", "notes.ndjson": join(cluster.directory, "notes.ndjson") };
-  await follow("bucket set notes --mode lww", names);
-  expect(await run("get notes2 k")).toMatch(/^0: text/);
-  expect(await run("bucket set notes2 --no-ttl")).toMatch(/^0: changed: notes2 +lww +N=2.*W=2$/);
+  expect(await run("bucket set notes --no-ttl")).toMatch(/^0: changed: notes +siblings +N=3.*W=2$/);
 });

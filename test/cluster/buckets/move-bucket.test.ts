@@ -1,11 +1,11 @@
 // N and the mode of a bucket cannot change. The refusal prints the commands that move its data, and this runs them.
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { RealCluster } from "../../support/real-cluster.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
 
-let cluster: RealCluster;
+let cluster: MemoryCluster;
 beforeAll(async () => {
-  cluster = await RealCluster.start();
+  cluster = await MemoryCluster.start(3, { partitions: 16 });
 });
 afterAll(() => cluster.stop());
 

@@ -1,39 +1,22 @@
-// n1 does not know the new addresses of n2 and n3, nor they that of n1. A command reaches both sides of this cut.
-import { freePorts } from "@coterie/local-cluster";
+// n1 does not reach n2 and n3, nor do they reach n1. A command reaches both sides of this cut.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ClusterWatcher } from "../../../apps/cli/src/cluster/console/cluster-watcher.ts";
-import { CoterieProcess, command } from "../../support/coterie-process.ts";
+import { command } from "../../support/coterie-process.ts";
 import { eventually } from "../../support/eventually.ts";
-import { RealCluster, temporaryDirectory } from "../../support/real-cluster.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
+import { temporaryDirectory } from "../../support/real-cluster.ts";
 
-let cluster: RealCluster;
-let nodes: CoterieProcess[];
+let cluster: MemoryCluster;
 let addresses: string[];
 
 beforeAll(async () => {
-  cluster = await RealCluster.start();
+  cluster = await MemoryCluster.start();
   await cluster.run(["bucket", "create", "notes", "--mode", "lww"]);
-  await cluster.kill("n1", "n2", "n3");
-  addresses = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
-  nodes = cluster.nodes.map(({ dataDirectory }, i) => {
-    const join = i === 0 ? [] : ["--join", addresses.slice(1).join()];
-    return new CoterieProcess([
-      "node",
-      "--data",
-      dataDirectory,
-      "--listen",
-      addresses[i]!,
-      ...join,
-    ]);
-  });
-  await Promise.all(nodes.map((node) => node.firstLine()));
+  addresses = cluster.nodes.map(({ address }) => address);
+  await cluster.cutOff("n1");
 });
 
-afterAll(async () => {
-  for (const node of nodes) node.signal("SIGKILL");
-  await Promise.all(nodes.map(({ finished }) => finished));
-  await cluster.stop();
-});
+afterAll(() => cluster.stop());
 
 const run = (...words: string[]) => command(words, addresses.join());
 

@@ -1,14 +1,14 @@
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { command } from "../../support/coterie-process.ts";
 import { filesWith } from "../../support/data-directory.ts";
 import { eventually } from "../../support/eventually.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
 import { RealCluster } from "../../support/real-cluster.ts";
 
-let cluster: RealCluster;
+let cluster: MemoryCluster;
 
 beforeAll(async () => {
-  const often = ["--collect-grace-ms", "0", "--collect-interval-ms", "200"];
-  cluster = await RealCluster.start(3, often);
+  cluster = await MemoryCluster.start(3, { collection: { graceMs: 0, intervalMs: 200 } });
 });
 
 afterAll(() => cluster.stop());
@@ -41,41 +41,6 @@ async function collected(key: string): Promise<void> {
     expect(replicas.map(({ rowBytes }) => rowBytes)).toEqual([0, 0, 0]);
   });
 }
-
-test("after delete, collection and compact, no file has a trace of a value", async () => {
-  const large = "MARKER ".repeat(5_000);
-  await write("bucket", "create", "accounts", "--mode", "linearizable");
-  for (const bucket of ["carts", "accounts"]) {
-    await write("put", bucket, "kept", "milk");
-    await write("put", bucket, "large", large);
-    await write("delete", bucket, "large");
-  }
-  await write("put", "carts", "MARKER-key", "MARKER", "--ttl", "1s");
-  await eventually(async () => {
-    expect((await run("bucket", "show", "carts")).stdout).toMatch(
-      /^1 key, \d+ B before replication$/m,
-    );
-    expect((await run("bucket", "show", "accounts")).stdout).toMatch(
-      /^1 key and 1 tombstone, \d+ B before replication$/m,
-    );
-    expect((await run("bucket", "list")).stdout).toMatch(/^carts .* 1 +\d+ B$/m);
-  });
-  const refused = await command(["compact", cluster.node("n1").dataDirectory]);
-  expect(refused.stderr).toMatch(/is in use by process \d+: stop it first/);
-
-  await cluster.kill("n1");
-  await cluster.end("n2", "n3");
-  expect(filesWith("MARKER", cluster.directory)).not.toEqual([]);
-  for (const { dataDirectory } of cluster.nodes) {
-    expect(await command(["compact", dataDirectory])).toMatchObject({ code: 0 });
-  }
-  expect(filesWith("MARKER", cluster.directory)).toEqual([]);
-  await cluster.restart("n1", "n2", "n3");
-  await cluster.settled({ recovered: true });
-  for (const bucket of ["carts", "accounts"]) {
-    expect((await run("get", bucket, "kept")).stdout).toContain("milk");
-  }
-});
 
 test("a deleted key disappears from every node and stays away, and a node that is down is named", async () => {
   await write("put", "carts", "alice", "milk");
@@ -116,4 +81,44 @@ test("an expired value leaves only a small row while a node is down", async () =
   });
   await cluster.restart("n3");
   await collected("yves");
+});
+
+test("after delete, collection and compact, no file has a trace of a value", async () => {
+  const often = ["--collect-grace-ms", "0", "--collect-interval-ms", "200"];
+  const cluster = await RealCluster.start(3, often);
+  onTestFinished(() => cluster.stop());
+  const run = (...args: string[]) => cluster.run(args);
+  const write = async (...args: string[]) => expect(await run(...args)).toMatchObject({ code: 0 });
+  const large = "MARKER ".repeat(5_000);
+  await write("bucket", "create", "accounts", "--mode", "linearizable");
+  for (const bucket of ["carts", "accounts"]) {
+    await write("put", bucket, "kept", "milk");
+    await write("put", bucket, "large", large);
+    await write("delete", bucket, "large");
+  }
+  await write("put", "carts", "MARKER-key", "MARKER", "--ttl", "1s");
+  await eventually(async () => {
+    expect((await run("bucket", "show", "carts")).stdout).toMatch(
+      /^1 key, \d+ B before replication$/m,
+    );
+    expect((await run("bucket", "show", "accounts")).stdout).toMatch(
+      /^1 key and 1 tombstone, \d+ B before replication$/m,
+    );
+    expect((await run("bucket", "list")).stdout).toMatch(/^carts .* 1 +\d+ B$/m);
+  });
+  const refused = await command(["compact", cluster.node("n1").dataDirectory]);
+  expect(refused.stderr).toMatch(/is in use by process \d+: stop it first/);
+
+  await cluster.kill("n1");
+  await cluster.end("n2", "n3");
+  expect(filesWith("MARKER", cluster.directory)).not.toEqual([]);
+  for (const { dataDirectory } of cluster.nodes) {
+    expect(await command(["compact", dataDirectory])).toMatchObject({ code: 0 });
+  }
+  expect(filesWith("MARKER", cluster.directory)).toEqual([]);
+  await cluster.restart("n1", "n2", "n3");
+  await cluster.settled({ recovered: true });
+  for (const bucket of ["carts", "accounts"]) {
+    expect((await run("get", bucket, "kept")).stdout).toContain("milk");
+  }
 });

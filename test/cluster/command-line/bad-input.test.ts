@@ -6,15 +6,15 @@ import { encodeContextToken } from "@coterie/versions";
 import { Client, credentials, type ServiceError, status } from "@grpc/grpc-js";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { coterie } from "../../support/coterie-process.ts";
-import { RealCluster } from "../../support/real-cluster.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
 import { refusingAddress } from "../../support/refusing-address.ts";
 
-let cluster: RealCluster;
+let cluster: MemoryCluster;
 /** A context that belongs to carts/alice. */
 let context: string;
 
 beforeAll(async () => {
-  cluster = await RealCluster.start();
+  cluster = await MemoryCluster.start();
   const put = await cluster.run(["put", "carts", "alice", "milk", "--json"]);
   context = JSON.parse(put.stdout).context;
 });

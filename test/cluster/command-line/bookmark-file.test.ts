@@ -3,13 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "@coterie/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { RealCluster } from "../../support/real-cluster.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "coterie-bookmark-"));
 const file = join(folder, "seen");
-let cluster: RealCluster;
+let cluster: MemoryCluster;
 beforeAll(async () => {
-  cluster = await RealCluster.start();
+  cluster = await MemoryCluster.start();
 });
 afterAll(() => {
   rmSync(folder, { recursive: true });

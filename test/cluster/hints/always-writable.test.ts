@@ -2,13 +2,13 @@ import { encodeUtf8 } from "@coterie/core";
 import { adminClient } from "@coterie/transport-grpc";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { hintsDrained } from "../../failures/on-all-primaries.ts";
-import { RealCluster } from "../../support/real-cluster.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
 
-let cluster: RealCluster;
+let cluster: MemoryCluster;
 
 /** Five nodes own all partitions, and the sixth owns nothing. */
 beforeAll(async () => {
-  cluster = await RealCluster.start(6, [], 5);
+  cluster = await MemoryCluster.start(6, { owners: 5 });
 });
 
 afterAll(() => cluster.stop());
@@ -60,7 +60,9 @@ test("with all three primaries dead, two fallbacks take puts, gets and deletes; 
     "keys unheard",
     "bucket list",
   ])
-    expect(await cluster.run(line.split(" ")), line).toMatchObject({ code: 4 });
+    expect(await cluster.run(`${line} --timeout-ms 2000`.split(" ")), line).toMatchObject({
+      code: 4,
+    });
 
   const strict = await cluster.run(["put", "carts", "alice", "no", "--strict", "--json"]);
   expect(JSON.parse(strict.stderr).error.message).toContain("strict");

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@coterie/client";
 import { PATIENCE_MS } from "../../support/eventually.ts";
-import type { RealCluster } from "../../support/real-cluster.ts";
+import type { Cluster } from "../../support/real-cluster.ts";
 import { type City, cities, writeNdjson } from "./cities.ts";
 
 interface Summary {
@@ -24,7 +24,7 @@ interface ExportedLine {
  * through each node, exports all of them, and imports them again. Throws at the first error. `tell` gets the results.
  */
 export async function importUnderKill(
-  cluster: RealCluster,
+  cluster: Cluster,
   count: number,
   options: readonly string[],
   tell: (line: string) => void,
@@ -69,7 +69,7 @@ export async function importUnderKill(
   );
 }
 
-function summary({ code, stdout, stderr }: Awaited<ReturnType<RealCluster["run"]>>): Summary {
+function summary({ code, stdout, stderr }: Awaited<ReturnType<Cluster["run"]>>): Summary {
   deepStrictEqual(code, 0, stderr);
   return JSON.parse(stdout) as Summary;
 }
@@ -105,7 +105,7 @@ async function readBack(address: string, records: readonly City[]): Promise<numb
 }
 
 async function exportAll(
-  cluster: RealCluster,
+  cluster: Cluster,
   name: string,
 ): Promise<{ lines: Map<string, ExportedLine>; seconds: number }> {
   const file = join(cluster.directory, name);

@@ -4,11 +4,11 @@ import { dirname, join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { sortable } from "@coterie/client";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { RealCluster } from "../../support/real-cluster.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
 
-let cluster: RealCluster;
+let cluster: MemoryCluster;
 beforeAll(async () => {
-  cluster = await RealCluster.start(1, ["--replicas-default", "1"]);
+  cluster = await MemoryCluster.start(1);
 });
 afterAll(() => cluster.stop());
 

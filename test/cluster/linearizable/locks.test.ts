@@ -4,11 +4,11 @@ import type { LinearizableBucket, VersionedWrite } from "@coterie/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { CoterieProcess, type SpawnOptions } from "../../support/coterie-process.ts";
 import { eventually } from "../../support/eventually.ts";
-import { RealCluster } from "../../support/real-cluster.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
 
-let cluster: RealCluster;
+let cluster: MemoryCluster;
 beforeAll(async () => {
-  cluster = await RealCluster.start();
+  cluster = await MemoryCluster.start();
 });
 afterAll(() => cluster.stop());
 

@@ -1,20 +1,16 @@
-// The drill of "A region is lost" in docs/zones-and-regions.md, on nine processes and under load.
+// The drill of "A region is lost" in docs/zones-and-regions.md, on nine nodes and under load.
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "@coterie/client";
-import { freePorts } from "@coterie/local-cluster";
 import { expect, onTestFinished, test } from "vitest";
 import { eventually, PATIENCE_MS } from "../../support/eventually.ts";
-import { RealCluster } from "../../support/real-cluster.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
 
 const WRITES_MAX = 5_000;
 
 test("an operator who follows ring status loses no each write with a region", async () => {
-  const places = (await freePorts(9)).map((port, i) => {
-    const address = `127.0.0.1:${port}`;
-    return { listen: address, advertise: address, via: [], region: i < 3 ? "eu" : "us" };
-  });
-  const cluster = await RealCluster.startAt(places, [], 6);
+  const regions = ["eu", "eu", "eu", "us", "us", "us"];
+  const cluster = await MemoryCluster.start(9, { owners: 6, regions, partitions: 16 });
   onTestFinished(() => cluster.stop());
   const run = async (line: string, ...more: string[]) => {
     const { code, stdout, stderr } = await cluster.run([...line.split(" "), ...more]);

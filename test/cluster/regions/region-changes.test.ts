@@ -1,10 +1,10 @@
-// Follows the procedures of docs/zones-and-regions.md. With N=1, a region needs only one process.
+// Follows the procedures of docs/zones-and-regions.md. With N=1, a region needs only one node.
 import { expect, onTestFinished, test } from "vitest";
 import { eventually } from "../../support/eventually.ts";
-import { RealCluster } from "../../support/real-cluster.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
 
 test("a region joins, leaves, joins again, and goes on alone when the first one is lost", async () => {
-  const cluster = await RealCluster.start(2, ["--replicas-default", "1"], 1);
+  const cluster = await MemoryCluster.start(2, { replicasDefault: 1, owners: 1 });
   onTestFinished(() => cluster.stop());
   const run = async (line: string, code = 0): Promise<string> => {
     const ended = await cluster.run(line.split(" "));

@@ -1,9 +1,8 @@
-import { rmSync } from "node:fs";
 import { connect } from "@coterie/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { coterie } from "../../support/coterie-process.ts";
 import { eventually, PATIENCE_MS } from "../../support/eventually.ts";
-import { RealCluster } from "../../support/real-cluster.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
 
 /** The largest limit that can be set. */
 const VALUE_BYTES_MAX = 4 << 20;
@@ -11,10 +10,10 @@ const VALUE_BYTES_MAX = 4 << 20;
 const WRITE = { w: 1, timeoutMs: 60_000 };
 const READ = { r: 1, timeoutMs: 60_000 };
 
-let cluster: RealCluster;
+let cluster: MemoryCluster;
 
 beforeAll(async () => {
-  cluster = await RealCluster.start(1, ["--value-bytes-max", `${VALUE_BYTES_MAX}`]);
+  cluster = await MemoryCluster.start(1, { valueBytesMax: VALUE_BYTES_MAX });
 });
 
 afterAll(() => cluster.stop());
@@ -47,7 +46,7 @@ test("siblings that are too large for one answer are read by SDK and command lin
 
 /** The tests of `@coterie/testing` cover copies, hints and read repair. */
 test("siblings that are too large for one message reach a node that gains them, and one that has lost its disk", async () => {
-  const four = await RealCluster.start(4, ["--value-bytes-max", `${VALUE_BYTES_MAX}`], 3);
+  const four = await MemoryCluster.start(4, { valueBytesMax: VALUE_BYTES_MAX, owners: 3 });
   try {
     // One coordinator: a hedge to another one could leave a hint, which would bring the row to n4 by itself.
     const options = { discover: false, timeoutMs: PATIENCE_MS };
@@ -69,7 +68,7 @@ test("siblings that are too large for one message reach a node that gains them, 
     };
     await expectRowAt("n4");
     await four.end("n3");
-    rmSync(four.node("n3").dataDirectory, { recursive: true });
+    four.wipe("n3");
     await four.restart("n3");
     await eventually(() => expectRowAt("n3"));
     await four.kill("n2", "n4");

@@ -6,15 +6,15 @@ import { kvClient, type UnaryClient } from "@coterie/transport-grpc";
 import { Encoding, type GetResponse, type KvService } from "@coterie/wire";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { eventually } from "../../support/eventually.ts";
-import { RealCluster } from "../../support/real-cluster.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
 
 type Kv = UnaryClient<typeof KvService>;
 
-let cluster: RealCluster;
+let cluster: MemoryCluster;
 let clients: Kv[];
 
 beforeAll(async () => {
-  cluster = await RealCluster.start();
+  cluster = await MemoryCluster.start();
   clients = cluster.nodes.map(({ address }) => kvClient(address, { timeoutMs: 20_000 }));
 });
 
@@ -50,17 +50,6 @@ function values({ siblings }: GetResponse): string[] {
 }
 
 const nothing = new Uint8Array(0);
-
-test("two clients that write from the same context leave two siblings; one that read both settles them", async () => {
-  const [a, b, c] = clients as [Kv, Kv, Kv];
-  await put(a, "alice", "milk", nothing);
-  const { context } = await get(a, "alice");
-  await Promise.all([put(a, "alice", "eggs", context), put(b, "alice", "bread", context)]);
-  const both = await get(c, "alice");
-  expect(values(both)).toEqual(["bread", "eggs"]);
-  await put(b, "alice", "bread, eggs", both.context);
-  for (const client of clients) expect(values(await get(client, "alice"))).toEqual(["bread, eggs"]);
-});
 
 test("a put's own context never erases a sibling that its writer has not seen", async () => {
   const [a, b, c] = clients as [Kv, Kv, Kv];

@@ -1,12 +1,12 @@
 import { kvClient } from "@coterie/transport-grpc";
 import { afterAll, assert, beforeAll, expect, onTestFinished, test } from "vitest";
 import { CoterieProcess } from "../../support/coterie-process.ts";
-import { RealCluster } from "../../support/real-cluster.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
 
 const PATIENT = { timeout: 15_000 };
-let cluster: RealCluster;
+let cluster: MemoryCluster;
 beforeAll(async () => {
-  cluster = await RealCluster.start();
+  cluster = await MemoryCluster.start();
   await cluster.run(["bucket", "create", "notes", "--mode", "lww"]);
 });
 afterAll(() => cluster.stop());

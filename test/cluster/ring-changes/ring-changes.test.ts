@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { eventually } from "../../support/eventually.ts";
 import { startLoad } from "../../support/load.ts";
-import { RealCluster } from "../../support/real-cluster.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
 
 test("a fourth node joins under strict load and leaves again: no call fails, and what was acknowledged is readable all along", async () => {
-  const cluster = await RealCluster.start(4, ["--partitions", "64"], 3);
+  const cluster = await MemoryCluster.start(4, { owners: 3 });
   try {
     const load = startLoad({
       via: cluster.nodes.map(({ address }) => address),
@@ -38,7 +38,7 @@ test("a fourth node joins under strict load and leaves again: no call fails, and
 });
 
 test("a change that needs a dead bystander warns of it, and names the way out", async () => {
-  const cluster = await RealCluster.start(5, ["--partitions", "16"]);
+  const cluster = await MemoryCluster.start(5, { partitions: 16 });
   try {
     await cluster.kill("n5");
     for (const flag of ["--plan", "--no-wait"]) {

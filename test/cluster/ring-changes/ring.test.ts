@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { RealCluster } from "../../support/real-cluster.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
 
-let cluster: RealCluster;
+let cluster: MemoryCluster;
 
 beforeAll(async () => {
-  cluster = await RealCluster.start(4, ["--partitions", "64"]);
+  cluster = await MemoryCluster.start(4);
   for (const key of ["alice", "bob"]) await cluster.run(["put", "carts", key, `of ${key}`]);
 });
 

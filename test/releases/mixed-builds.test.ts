@@ -159,9 +159,9 @@ test.concurrent("a cluster of the last release is replaced node by node, rolled 
   }
 });
 
-test.concurrent("in a cluster of the last release and the present build nodes join, lose their disk and leave: nothing acknowledged is lost", async ({
-  skip,
-}) => {
+test.concurrent("in a cluster of the last release and the present build nodes join, lose their disk and leave: nothing acknowledged is lost", {
+  tags: "long",
+}, async ({ skip }) => {
   if (withoutRelease !== undefined) skip(withoutRelease);
   const programOf = (id: string) => (id === "n2" || id === "n4" ? program : released.program);
   const cluster = await RealCluster.start(4, OPTIONS, 3, programOf);

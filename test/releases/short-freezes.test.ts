@@ -1,3 +1,4 @@
+// @module-tag long
 // A release and the present build share linearizable keys while nodes freeze, before and after an upgrade.
 import { setTimeout as sleep } from "node:timers/promises";
 import { type CoterieError, connect, type Store } from "@coterie/client";

@@ -1,3 +1,4 @@
+// @module-tag long
 import { setTimeout as sleep } from "node:timers/promises";
 import { CoterieError, type LinearizableBucket, type Store } from "@coterie/client";
 import { encodeUtf8 } from "@coterie/core";

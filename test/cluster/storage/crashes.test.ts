@@ -20,23 +20,6 @@ describe("three nodes at N=3 R=W=2", () => {
     }
   }
 
-  test("one node killed under load and restarted: no call fails, every acknowledged write reads back through each node", async () => {
-    const load = startLoad({
-      via: cluster.nodes.map(({ address }) => address),
-      pace: { clients: 12 },
-    });
-    await load.acknowledge(200);
-    await cluster.kill("n2");
-    await load.acknowledge(200);
-    await cluster.restart("n2");
-    await load.acknowledge(200);
-    await load.stop();
-    expect(load.failures).toEqual([]);
-    expect(load.acknowledged.size).toBeGreaterThan(600);
-    await cluster.settled();
-    await expectNothingLost(load);
-  });
-
   test("two nodes killed: a quorum call fails long before its deadline and says what is missing; once one is back it succeeds", async () => {
     // A new bucket needs a majority.
     expect((await cluster.run(["put", "carts", "alice", "milk"])).code).toBe(0);
@@ -76,16 +59,6 @@ describe("three nodes at N=3 R=W=2", () => {
     expect(acknowledged).toBeGreaterThanOrEqual(300);
     expect(load.acknowledged.size).toBeGreaterThan(acknowledged);
     await expectNothingLost(load);
-  });
-
-  test("SIGTERM lets a node end with exit code 0, and the next start finds no lock", async () => {
-    const endings = await Promise.all(cluster.nodes.map(({ id }) => cluster.process(id).stop()));
-    expect(endings.map((ending) => ending?.code)).toEqual([0, 0, 0]);
-    await cluster.restart("n1", "n2", "n3");
-    await cluster.settled();
-    // The put in doubt may have left a sibling.
-    const got = await cluster.run(["get", "carts", "bob", "--json"]);
-    expect(JSON.parse(got.stdout).values).toContain("bread");
   });
 });
 

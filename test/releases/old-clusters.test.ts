@@ -53,7 +53,9 @@ function run(cluster: RealCluster, line: string): Promise<string> {
       [...line.split(" "), "--cluster", address],
       address,
     );
-    expect(code, `${line}: ${stderr}`).toBe(0);
+    // `status` ends with 4 while reads and writes fail, and still prints what it has found.
+    const hasReported = line === "status" && code === 4 && stdout !== "";
+    if (!hasReported) expect(code, `${line}: ${stderr}`).toBe(0);
     return stdout;
   }, OBJECTIONS_MS + PATIENCE_MS);
 }

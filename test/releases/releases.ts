@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -19,6 +20,21 @@ export const COMMITS: readonly string[] = RELEASES.map(({ commit }) => commit);
 
 /** The only release whose programs, SDK and nodes must work with this build. Of the others, the data must open. */
 export const LAST_RELEASE: string = COMMITS.at(-1)!;
+
+/** A number that changes with each commit. It is 0 outside a clone. */
+const TURN = Number.parseInt(
+  spawnSync("git", ["rev-parse", "HEAD"], {
+    cwd: import.meta.dirname,
+    encoding: "utf8",
+  }).stdout?.slice(0, 8) || "0",
+  16,
+);
+
+/** Of these releases, the first and the last are tested with every commit. The others take turns, and are long tests. */
+export function inTurn(commit: string, commits = COMMITS): { tags: string[] } {
+  const chosen = [commits[0], commits.at(-1), commits[1 + (TURN % (commits.length - 2))]];
+  return { tags: chosen.includes(commit) ? [] : ["long"] };
+}
 
 export function fixturePath(...path: string[]): string {
   return join(import.meta.dirname, ...path);

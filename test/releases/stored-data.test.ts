@@ -4,8 +4,9 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { CoterieProcess, command } from "../support/coterie-process.ts";
 import { eventually } from "../support/eventually.ts";
-import { DATA_PARENT, RealCluster, temporaryDirectory } from "../support/real-cluster.ts";
-import { COMMITS, fixturePath } from "./releases.ts";
+import { MemoryCluster } from "../support/memory-cluster.ts";
+import { DATA_PARENT, temporaryDirectory } from "../support/real-cluster.ts";
+import { COMMITS, fixturePath, inTurn } from "./releases.ts";
 import { expectOutput, expectReads, expectResumed, STORED_CLUSTERS } from "./stored-clusters.ts";
 
 function unpack(commit: string, archive: string): string {
@@ -42,24 +43,26 @@ async function expectFollowed(commit: string, address: string): Promise<void> {
   }
 }
 
-test.each(STORED_CLUSTERS)(
-  "$archive, which nodes of $commit left when they were killed, opens whole, its user's program reads what it did, and its continuous backup goes on",
-  async (stored) => {
-    const { commit, archive } = stored;
-    const data = join(unpack(commit, archive), "data");
-    const dev = new CoterieProcess(["dev", "--json", "--base-port", "0", "--data", data]);
-    try {
-      const { nodes } = JSON.parse(await dev.firstLine()) as { nodes: { address: string }[] };
-      const addresses = nodes.map(({ address }) => address);
-      await expectReads(stored, addresses);
-      await expectResumed(stored, addresses);
-      if (FOLLOWED.includes(commit)) await expectFollowed(commit, addresses[0]!);
-    } finally {
-      dev.signal("SIGTERM");
-      await dev.finished;
-    }
-  },
-);
+for (const stored of STORED_CLUSTERS)
+  test(
+    `${stored.archive}, which nodes of ${stored.commit} left when they were killed, opens whole, its user's program reads what it did, and its continuous backup goes on`,
+    inTurn(stored.commit),
+    async () => {
+      const { commit, archive } = stored;
+      const data = join(unpack(commit, archive), "data");
+      const dev = new CoterieProcess(["dev", "--json", "--base-port", "0", "--data", data]);
+      try {
+        const { nodes } = JSON.parse(await dev.firstLine()) as { nodes: { address: string }[] };
+        const addresses = nodes.map(({ address }) => address);
+        await expectReads(stored, addresses);
+        await expectResumed(stored, addresses);
+        if (FOLLOWED.includes(commit)) await expectFollowed(commit, addresses[0]!);
+      } finally {
+        dev.signal("SIGTERM");
+        await dev.finished;
+      }
+    },
+  );
 
 /** The groups, keys and values of an export, in a fixed order. */
 function recordsIn(file: string): string[] {
@@ -87,23 +90,27 @@ const EXPORTED_RECORDS: Readonly<Record<string, number>> = {
 };
 
 // The first release had no backup of a whole cluster.
-test.each(COMMITS.slice(1))(
-  "a backup of %s is restored into a new cluster, and its export is imported",
-  async (commit) => {
-    const directory = unpack(commit, "backup.tar.gz");
-    const cluster = await RealCluster.start(3);
-    onTestFinished(() => cluster.stop());
-    const run = async (...words: string[]): Promise<void> => {
-      const { code, stderr } = await cluster.run([...words, "--cluster", cluster.addresses]);
-      expect(code, stderr).toBe(0);
-    };
-    await run("restore", join(directory, "backup"));
-    await expectOutput(commit, "read", cluster.addresses);
+const BACKED_UP = COMMITS.slice(1);
 
-    const [theirs, ours] = [join(directory, "notes.ndjson"), join(directory, "copy.ndjson")];
-    await run("import", "copy", theirs);
-    await run("export", "copy", ours);
-    expect(recordsIn(ours)).toHaveLength(EXPORTED_RECORDS[commit]!);
-    expect(recordsIn(ours)).toEqual(recordsIn(theirs));
-  },
-);
+for (const commit of BACKED_UP)
+  test(
+    `a backup of ${commit} is restored into a new cluster, and its export is imported`,
+    inTurn(commit, BACKED_UP),
+    async () => {
+      const directory = unpack(commit, "backup.tar.gz");
+      const cluster = await MemoryCluster.start(3, { partitions: 16 });
+      onTestFinished(() => cluster.stop());
+      const run = async (...words: string[]): Promise<void> => {
+        const { code, stderr } = await cluster.run([...words, "--cluster", cluster.addresses]);
+        expect(code, stderr).toBe(0);
+      };
+      await run("restore", join(directory, "backup"));
+      await expectOutput(commit, "read", cluster.addresses);
+
+      const [theirs, ours] = [join(directory, "notes.ndjson"), join(directory, "copy.ndjson")];
+      await run("import", "copy", theirs);
+      await run("export", "copy", ours);
+      expect(recordsIn(ours)).toHaveLength(EXPORTED_RECORDS[commit]!);
+      expect(recordsIn(ours)).toEqual(recordsIn(theirs));
+    },
+  );

@@ -15,18 +15,19 @@ import { localDirectory } from "../../../apps/cli/src/backup/local-directory.ts"
 import { sayNotes } from "../../../apps/cli/src/backup/note-text.ts";
 import { withCluster } from "../../../apps/cli/src/backup/remote-cluster.ts";
 import { type Load, startLoad } from "../../support/load.ts";
-import { RealCluster, temporaryDirectory } from "../../support/real-cluster.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
+import { temporaryDirectory } from "../../support/real-cluster.ts";
 
-let cluster: RealCluster;
+let cluster: MemoryCluster;
 let store: Store;
 let load: Load;
 const directory = temporaryDirectory();
 const monday = join(directory.path, "monday");
 
 beforeAll(async () => {
-  cluster = await RealCluster.start(5);
+  cluster = await MemoryCluster.start(5, { partitions: 32 });
   store = await cluster.connect();
-  load = startLoad({ via: cluster.nodes.map(({ address }) => address), pace: { clients: 12 } });
+  load = startLoad({ via: cluster.nodes.map(({ address }) => address), pace: { perSecond: 50 } });
 });
 
 afterAll(async () => {
@@ -68,7 +69,7 @@ test("five nodes under load are saved while one of them dies", async () => {
   await lock.release();
   fence = lock.token;
   await store.bucket("plans", { mode: "linearizable" }).delete("today", { fence });
-  await load.acknowledge(500);
+  await load.acknowledge(150);
   before = new Map(load.acknowledged);
   const saving = cluster.run(["backup", "--whole-cluster", monday, "--json"]);
   await cluster.kill("n5");
@@ -92,7 +93,7 @@ test("a damaged file is refused by its name, and only --accept-loss restores the
     expect(refused).toMatchObject({ code: 4, stdout: "" });
     expect(refused.stderr).toContain(`${file} is damaged: its SHA-256`);
   }
-  const lone = await RealCluster.start(1, ["--partitions", "16"]);
+  const lone = await MemoryCluster.start(1, { partitions: 16 });
   try {
     const rest = await lone.run(["restore", monday, "--accept-loss", "--json"]);
     const rows = files.reduce((sum, each) => sum + (each.name === name ? 0 : each.rows), 0);
@@ -111,7 +112,7 @@ async function manifestIn(path: string): Promise<PlainManifest> {
 
 /** A restore that reads all keys of a backup, and then fails. */
 async function restoreInPart(
-  into: RealCluster,
+  into: MemoryCluster,
   path: string,
   options: Pick<RestoreOptions, "merge" | "buckets" | "onNote">,
 ): Promise<unknown> {
@@ -128,7 +129,7 @@ async function restoreInPart(
 }
 
 test("three new nodes get all that was acknowledged before the backup, also when the restore was interrupted", async () => {
-  const smaller = await RealCluster.start(3, ["--partitions", "16"]);
+  const smaller = await MemoryCluster.start(3, { partitions: 16 });
   try {
     const refused = await cluster.run(["restore", monday]);
     const way = /has data already.* or add --merge to keep this data/;
@@ -183,7 +184,7 @@ test("three new nodes get all that was acknowledged before the backup, also when
 });
 
 test("a cluster with nothing but linearizable keys has data, and is refused", async () => {
-  const single = await RealCluster.start(1);
+  const single = await MemoryCluster.start(1, { partitions: 16 });
   try {
     await using other = await single.connect();
     await other.bucket<number>("accounts", { mode: "linearizable" }).put("alice", 1);
@@ -221,7 +222,7 @@ test("what was deleted by mistake comes back from the backup, and only where it 
 });
 
 test("a deleted key comes back with all its concurrent values, also if they are too large for one message", async () => {
-  const single = await RealCluster.start(1, ["--value-bytes-max", String(4 << 20)]);
+  const single = await MemoryCluster.start(1, { valueBytesMax: 4 << 20 });
   try {
     await using other = await single.connect();
     const drafts = other.bucket<string>("drafts", { encoding: "utf8" });
@@ -251,9 +252,9 @@ test("with two nodes down, the backup says which partitions may lack writes, and
   const save = (...more: string[]) => cluster.run(["backup", "--whole-cluster", tuesday, ...more]);
   const refused = await save();
   expect(refused).toMatchObject({ code: 4, stdout: "" });
-  expect(refused.stderr).toMatch(/may be only on n4 \(.*n5 \(.*in 64 of 64 partitions \(0-63\)/);
-  expect(await save()).toMatchObject({ code: 4 });
-  const single = await RealCluster.start(1);
+  expect(refused.stderr).toMatch(/may be only on n4 \(.*n5 \(.*in 32 of 32 partitions \(0-31\)/);
+  expect(await save("--timeout-ms", "2000")).toMatchObject({ code: 4 });
+  const single = await MemoryCluster.start(1, { partitions: 16 });
   try {
     const restore = ["restore", tuesday, "--bucket", "accounts"];
     await single.run("bucket create accounts --mode linearizable --n 1".split(" "));
@@ -290,7 +291,7 @@ test("with two nodes down, the backup says which partitions may lack writes, and
 });
 
 test("a stopped backup or restore does not go on over the drop of a bucket", async () => {
-  const single = await RealCluster.start(1);
+  const single = await MemoryCluster.start(1, { partitions: 16 });
   try {
     const run = (line: string) => single.run(line.split(" "));
     const [whole, half] = [join(directory.path, "whole"), join(directory.path, "half")];

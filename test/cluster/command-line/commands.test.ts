@@ -1,13 +1,14 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
 import { PARTITIONS, RealCluster } from "../../support/real-cluster.ts";
 
-let cluster: RealCluster;
+let cluster: MemoryCluster;
 
 beforeAll(async () => {
-  cluster = await RealCluster.start();
+  cluster = await MemoryCluster.start();
 });
 
 afterAll(() => cluster.stop());
@@ -284,11 +285,14 @@ test("without --json people get words, without colours where there is no termina
 });
 
 test("a node's data is copied while it runs, and restore makes a data directory of the copy", async () => {
-  const backup = `${cluster.directory}/backup`;
-  const restored = `${cluster.directory}/restored`;
-  const made = await json("backup", "--one-node", backup, "--cluster", cluster.node("n3").address);
+  const real = await RealCluster.start(1);
+  onTestFinished(() => real.stop());
+  const backup = `${real.directory}/backup`;
+  const restored = `${real.directory}/restored`;
+  const made = await json("backup", "--one-node", backup, "--cluster", real.addresses);
   expect(made).toMatchObject({ directory: backup, shards: 1 });
-  expect((await cluster.run(["backup", "--one-node", backup])).code).toBe(2);
-  const copy = await cluster.run(["restore", backup, restored, "--json"]);
+  expect((await real.run(["backup", "--one-node", backup])).code).toBe(2);
+  expect((await real.run(["backup", "--one-node", `${backup}-2`])).stdout).toContain("on node n1");
+  const copy = await real.run(["restore", backup, restored, "--json"]);
   expect(JSON.parse(copy.stdout)).toEqual({ directory: restored });
 });

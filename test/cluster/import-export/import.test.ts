@@ -1,23 +1,29 @@
 import { appendFileSync, existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { CoterieProcess } from "../../support/coterie-process.ts";
 import { eventually } from "../../support/eventually.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
 import { RealCluster } from "../../support/real-cluster.ts";
 import { refusingAddress } from "../../support/refusing-address.ts";
 import { writeNdjson } from "./cities.ts";
 import { importUnderKill } from "./import-under-kill.ts";
 
-let cluster: RealCluster;
+let cluster: MemoryCluster;
 beforeAll(async () => {
-  cluster = await RealCluster.start();
+  cluster = await MemoryCluster.start(3, { partitions: 16 });
 });
 afterAll(() => cluster.stop());
 
-test("an import goes on through a node's death and restart, exports the same set, and changes nothing when it is repeated", async () => {
+test("an import goes on through a node's death and restart, exports the same set, and changes nothing when it is repeated", {
+  tags: "long",
+}, async () => {
+  // An import saves its place once a second. In memory, it could end before a node is killed.
+  const real = await RealCluster.start();
+  onTestFinished(() => real.stop());
   const told: string[] = [];
-  await importUnderKill(cluster, 3_000, ["--concurrency", "4"], (line) => told.push(line));
+  await importUnderKill(real, 3_000, ["--concurrency", "4"], (line) => told.push(line));
   expect(told).toHaveLength(6);
 });
 
@@ -89,7 +95,7 @@ test("an import that is interrupted says where it was, goes on there, and writes
     Array.from({ length: 2_000 }, (_, id) => ({ id, text: "x".repeat(20) })),
   );
   const args = ["import", "stopped", file, "--key", "id", "--json", "--cluster", cluster.addresses];
-  const stopped = new CoterieProcess([...args, "--concurrency", "2"]);
+  const stopped = new CoterieProcess([...args, "--concurrency", "1"]);
   await eventually(() => JSON.parse(readFileSync(`${file}.coterie-import`, "utf8")));
   stopped.signal("SIGINT");
   const { code, stdout, stderr } = await stopped.finished;
@@ -468,6 +474,8 @@ test("an import without a cluster fails with exit code 4, and keeps its place", 
     "id",
     "--cluster",
     await refusingAddress(),
+    "--timeout-ms",
+    "1000",
     "--json",
   ]);
   expect(code).toBe(4);

@@ -3,11 +3,12 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { CoterieProcess } from "../../support/coterie-process.ts";
 import { eventually } from "../../support/eventually.ts";
-import { RealCluster } from "../../support/real-cluster.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
+import { type Cluster, RealCluster } from "../../support/real-cluster.ts";
 
-let cluster: RealCluster;
+let cluster: Cluster;
 beforeAll(async () => {
-  cluster = await RealCluster.start();
+  cluster = await MemoryCluster.start(3, { partitions: 16 });
 });
 afterAll(() => cluster.stop());
 
@@ -15,6 +16,13 @@ afterAll(() => cluster.stop());
 async function run(line: string): Promise<string> {
   const { code, stdout, stderr } = await cluster.run(line.split(" "));
   return `${code}: ${stdout}\n${stderr}`.trim();
+}
+
+/** The exit code, with the last line of the result or the error. */
+async function json(line: string, entries?: object[]) {
+  const stdin = JSON.stringify(entries ?? "");
+  const { code, stdout, stderr } = await cluster.run(`${line} --json`.split(" "), { stdin });
+  return { code, ...JSON.parse((code === 0 ? stdout : stderr).trim().split("\n").at(-1)!) };
 }
 
 const KEYS = ["a", "g\ta", "g\tb", "h\ta"];
@@ -158,12 +166,6 @@ test("a backup brings groups back after a delete and after a drop", async () => 
 });
 
 describe("in a linearizable bucket", () => {
-  /** The exit code, with the last line of the result or the error. */
-  async function json(line: string, entries?: object[]) {
-    const stdin = JSON.stringify(entries ?? "");
-    const { code, stdout, stderr } = await cluster.run(`${line} --json`.split(" "), { stdin });
-    return { code, ...JSON.parse((code === 0 ? stdout : stderr).trim().split("\n").at(-1)!) };
-  }
   const FILLING = [
     { put: "a", value: "plain" },
     ...["g a", "g b", "h a"].map((name) => ({ group: name[0], put: name[2], value: name })),
@@ -271,13 +273,21 @@ describe("in a linearizable bucket", () => {
       expect(await keysOf("kept")).toEqual(KEYS);
     }
   });
+});
+
+describe("while the process of a node stands still", () => {
+  let real: RealCluster;
+  beforeAll(async () => {
+    await cluster.stop();
+    cluster = real = await RealCluster.start();
+  });
 
   test("a put and an increment in doubt advise a read, which shows them, and no operation id", async () => {
     await run("put doubts first x --w 3");
     await run("incr doubted first --w 3");
-    cluster.process("n1").signal("SIGSTOP");
+    real.process("n1").signal("SIGSTOP");
     onTestFinished(() => {
-      cluster.process("n1").signal("SIGCONT");
+      real.process("n1").signal("SIGCONT");
       return cluster.settled();
     });
     const at = `--cluster ${cluster.node("n2").address}`;
@@ -306,7 +316,7 @@ describe("in a linearizable bucket", () => {
       { put: other, value: "new" },
     ];
     const at = `--cluster ${cluster.node("n2").address}`;
-    cluster.process("n1").signal("SIGSTOP");
+    real.process("n1").signal("SIGSTOP");
     const doubt = await json(`commit lone ${at}`, entries);
     const repeat = `--operation-id ${doubt.error.operationId}`;
     expect(doubt).toMatchObject({ code: 5, error: { message: expect.stringContaining(repeat) } });

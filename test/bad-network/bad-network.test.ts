@@ -47,9 +47,9 @@ test.runIf(isLinux)("every call of the SDK has a case, or is known to use no net
   ).toEqual(calls.sort());
 });
 
-// Each network takes two minutes. The one with resets also has names, TLS, and each node in turn behind its address.
+// Each network takes two minutes.
 for (const [name, network] of Object.entries(NETWORKS))
-  test.runIf(isLinux)(name, { tags: name === "resets" ? [] : ["long"] }, async () => {
+  test.runIf(isLinux)(name, { tags: "long" }, async () => {
     const { sdk: calls, commands, injected } = await tryThrough(bed, network, SEED);
     expect([...calls.faults, ...commands.faults]).toEqual([]);
     if (network.fault !== undefined) expect(injected).toBeGreaterThan(10);
@@ -57,6 +57,23 @@ for (const [name, network] of Object.entries(NETWORKS))
     expect(calls.done).toBeGreaterThan(calls.failed.length + calls.inDoubt.length);
     expect(commands.done).toBeGreaterThan(10);
   });
+
+// The network with resets also has names, TLS, and each node in turn behind its address.
+test.runIf(isLinux)(
+  "resets, with all calls of the SDK and the commands that write keys",
+  async () => {
+    const only = /\.|^(put|delete|commit|touch|add|remove|incr|import)$/;
+    const {
+      sdk: calls,
+      commands,
+      injected,
+    } = await tryThrough(bed, NETWORKS["resets"]!, SEED, only);
+    expect([...calls.faults, ...commands.faults]).toEqual([]);
+    expect(injected).toBeGreaterThan(10);
+    expect(calls.done).toBeGreaterThan(calls.failed.length + calls.inDoubt.length);
+    expect(commands.done).toBeGreaterThan(0);
+  },
+);
 
 // The long test tries all cases. Here, a few use the SDK's stream, a relay, and many calls of a command.
 test.runIf(isLinux).for(Object.entries(balancers()))(
@@ -68,10 +85,12 @@ test.runIf(isLinux).for(Object.entries(balancers()))(
   },
 );
 
-test.runIf(isLinux).for(Object.entries(balancers()))(
-  "%s carries large values in both directions and each write once, while it is reloaded",
-  async ([, balancer], { skip }) => {
-    if (balancer.lacks !== undefined) skip(`this machine lacks ${balancer.lacks}`);
-    await tryReloads(bed, balancer);
-  },
-);
+for (const [name, balancer] of Object.entries(balancers()))
+  test.runIf(isLinux)(
+    `${name} carries large values in both directions and each write once, while it is reloaded`,
+    { tags: balancer.tls ? ["long"] : [] },
+    async ({ skip }) => {
+      if (balancer.lacks !== undefined) skip(`this machine lacks ${balancer.lacks}`);
+      await tryReloads(bed, balancer);
+    },
+  );

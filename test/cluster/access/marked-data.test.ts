@@ -273,9 +273,11 @@ test("a listing of the locks has only permitted names, also in its cursors and c
   expect((await teams.run("admin", "groups", "locks")).stdout).toBe("consumers\n");
 });
 
-test.each(["unknown", "reader", "writer", "team", "old-team"])(
-  "no command tells %s of another team",
-  async (user) => {
+/** Commands and routes only make the calls above, which every commit tries as every user. */
+const longUnlessTeam = (user: string) => ({ tags: user === "team" ? [] : ["long"] });
+
+for (const user of ["unknown", "reader", "writer", "team", "old-team"])
+  test(`no command tells ${user} of another team`, longUnlessTeam(user), async () => {
     for (const [name, command] of await everyCommand()) {
       const flags = command.options.map(({ long }) => long);
       if (!flags.includes("--tls-cert") || !flags.includes("--cluster") || ENDLESS.includes(name))
@@ -308,52 +310,53 @@ test.each(["unknown", "reader", "writer", "team", "old-team"])(
     expect(marksIn((await teams.run("admin", "get", "locks", PLACE)).stdout, [DATA])).toEqual([
       DATA,
     ]);
-  },
-);
+  });
 
-test.each(["reader", "writer", "team", "old-team"])(
-  "no route tells %s of another team, or calls a forbidden bucket missing",
-  async (user) => {
-    const address = `127.0.0.1:${(await freePorts(1))[0]}`;
-    const words = ["http", "--cluster", cluster.addresses, "--listen", address, "--json"];
-    const access = teams.gatewayOf(user);
-    const gateway = new CoterieProcess([...words, ...access.flags]);
-    onTestFinished(async () => {
-      gateway.signal("SIGTERM");
-      await gateway.finished;
-    });
-    const { paths } = await eventually(
-      async () =>
-        (await fetch(`http://${address}/openapi.json`)).json() as Promise<{
-          paths: Record<string, object>;
-        }>,
-    );
-    let routes = 0;
-    for (const [template, methods] of Object.entries<object>(paths)) {
-      for (const method of Object.keys(methods)) {
-        for (const bucket of ["staff", "locks"]) {
-          const path = template
-            .replace("{bucket}", bucket)
-            .replace(/{\w+}/g, encodeURIComponent(PLACE));
-          const body = /put|post|patch/.test(method) ? '[{"delete":"k"}]' : null;
-          const headers = { ...access.headers, "Content-Type": "application/json" };
-          const answer = await fetch(`http://${address}${path}`, {
-            method: method.toUpperCase(),
-            body,
-            headers,
-            signal: AbortSignal.timeout(60_000),
-          });
-          const text = await answer.text();
-          expect(marksIn(text, marksFor(user)), `${method} ${path}`).toEqual([]);
-          if (template.includes("{bucket}") && bucket === "staff" && user !== "writer")
-            expect([400, 403], `${method} ${path}: ${text}`).toContain(answer.status);
-          routes++;
+for (const user of ["reader", "writer", "team", "old-team"])
+  test(
+    `no route tells ${user} of another team, or calls a forbidden bucket missing`,
+    longUnlessTeam(user),
+    async () => {
+      const address = `127.0.0.1:${(await freePorts(1))[0]}`;
+      const words = ["http", "--cluster", cluster.addresses, "--listen", address, "--json"];
+      const access = teams.gatewayOf(user);
+      const gateway = new CoterieProcess([...words, ...access.flags]);
+      onTestFinished(async () => {
+        gateway.signal("SIGTERM");
+        await gateway.finished;
+      });
+      const { paths } = await eventually(
+        async () =>
+          (await fetch(`http://${address}/openapi.json`)).json() as Promise<{
+            paths: Record<string, object>;
+          }>,
+      );
+      let routes = 0;
+      for (const [template, methods] of Object.entries<object>(paths)) {
+        for (const method of Object.keys(methods)) {
+          for (const bucket of ["staff", "locks"]) {
+            const path = template
+              .replace("{bucket}", bucket)
+              .replace(/{\w+}/g, encodeURIComponent(PLACE));
+            const body = /put|post|patch/.test(method) ? '[{"delete":"k"}]' : null;
+            const headers = { ...access.headers, "Content-Type": "application/json" };
+            const answer = await fetch(`http://${address}${path}`, {
+              method: method.toUpperCase(),
+              body,
+              headers,
+              signal: AbortSignal.timeout(60_000),
+            });
+            const text = await answer.text();
+            expect(marksIn(text, marksFor(user)), `${method} ${path}`).toEqual([]);
+            if (template.includes("{bucket}") && bucket === "staff" && user !== "writer")
+              expect([400, 403], `${method} ${path}: ${text}`).toContain(answer.status);
+            routes++;
+          }
         }
       }
-    }
-    expect(routes).toBeGreaterThan(30);
-  },
-);
+      expect(routes).toBeGreaterThan(30);
+    },
+  );
 
 test("logs, traces and metrics have no keys and no values", async () => {
   await eventually(() => expect(receiver.spans.length).toBeGreaterThan(100));

@@ -20,7 +20,7 @@ const isLinux = process.platform === "linux";
 test.runIf(isLinux)("the process that was started is the node, with flags for V8", async () => {
   const [port] = await freePorts(1);
   const where = ["--listen", `127.0.0.1:${port}`, "--data", join(directory.path, "n1")];
-  const node = new CoterieProcess(["node", ...where, "--id", "n1", "--init"]);
+  const node = new CoterieProcess(["node", ...where, "--id", "n1", "--init", "--init-wait-ms=0"]);
   await node.firstLine();
   const words = readFileSync(`/proc/${node.pid}/cmdline`, "utf8").replaceAll("\0", " ");
   expect(words).toMatch(/^node .*--no-flush-bytecode .* node --listen/);

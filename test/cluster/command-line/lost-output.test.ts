@@ -20,7 +20,7 @@ describe.runIf(existsSync("/dev/full"))("where nothing can be written,", () => {
     const [port] = await freePorts(1);
     cluster = ["--cluster", `127.0.0.1:${port}`];
     const where = ["--listen", `127.0.0.1:${port}`, "--data", join(directory.path, "n1")];
-    const args = ["node", "--json", "--id", "n1", ...where, "--init"];
+    const args = ["node", "--json", "--id", "n1", ...where, "--init", "--init-wait-ms=0"];
     node = new CoterieProcess(args, redirected("2>/dev/full"));
     await node.firstLine();
   });

@@ -5,8 +5,8 @@ import { SDK_CASES } from "../../bad-network/sdk-cases.ts";
 import { Testbed } from "../../bad-network/testbed.ts";
 import { collect, keysOf, type Trial, tryAll, type Way } from "../../bad-network/trial.ts";
 import { eventually, PATIENCE_MS } from "../../support/eventually.ts";
+import { MemoryCluster } from "../../support/memory-cluster.ts";
 import { succeed } from "../../support/moves.ts";
-import { RealCluster } from "../../support/real-cluster.ts";
 
 const AT_ONCE = 6;
 
@@ -16,9 +16,10 @@ beforeAll(() => {
   return () => warn.mockRestore();
 });
 
-test.each([1, 2])(
-  "every call of the SDK and every command succeeds on %i node(s)",
-  async (size) => {
+for (const size of [1, 2])
+  test(`every call of the SDK and every command succeeds on ${size} node(s)`, {
+    tags: size === 1 ? [] : ["long"],
+  }, async () => {
     const bed = await Testbed.start(size);
     onTestFinished(() => bed.stop());
     const way = (prefix: string): Way => ({
@@ -63,11 +64,10 @@ test.each([1, 2])(
       await bucket.clear();
       expect(await keysOf(bucket), name).toEqual([]);
     }
-  },
-);
+  });
 
 test("a linearizable bucket of one node is whole while the cluster grows, and then survives the loss of that node", async () => {
-  const cluster = await RealCluster.start(3, ["--replicas-default", "1"], 1);
+  const cluster = await MemoryCluster.start(3, { replicasDefault: 1, owners: 1 });
   onTestFinished(() => cluster.stop());
   await using store = await cluster.connect();
   const bucket = store.bucket<number>("accounts", { mode: "linearizable" });

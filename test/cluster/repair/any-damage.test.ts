@@ -145,9 +145,10 @@ async function quarantine(): Promise<void> {
   await cluster.restart("n2");
 }
 
-test.each(Array.from({ length: TO - FROM + 1 }, (_, i) => FROM + i))(
-  "damage to one file gives no wrong answer, spreads to no node, and can be repaired (seed %i)",
-  async (seed) => {
+for (let seed = FROM; seed <= TO; seed++)
+  test(`damage to one file gives no wrong answer, spreads to no node, and can be repaired (seed ${seed})`, {
+    tags: seed === FROM ? [] : ["long"],
+  }, async () => {
     const random = new SeededRandom(seed);
     await cluster.kill(...IDS);
     for (const id of IDS) copy(copyOf(id), dataOf(id));
@@ -178,5 +179,4 @@ test.each(Array.from({ length: TO - FROM + 1 }, (_, i) => FROM + i))(
     const wrong = await wrongAnswers(["n2", "n3"], "wrong");
     const logs = ["n2", "n3"].map((id) => `${id}: ${cluster.log(id).slice(-3_000)}`);
     expect(wrong, [damage, ...logs].join("\n")).toEqual([]);
-  },
-);
+  });

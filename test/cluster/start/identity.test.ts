@@ -99,7 +99,10 @@ describe("a copy for staging never takes a node's place in production:", () => {
     const { id } = JSON.parse(restored.stdout) as { id: string };
     expect(id).not.toBe("n2");
     const barred = await startCopy(at("new"), "--join", cluster.addresses);
-    expect((await barred.finished).stderr).toMatch(/belongs to another cluster/);
+    expect(await barred.finished).toMatchObject({
+      code: 6,
+      stderr: expect.stringMatching(/belongs to another cluster/),
+    });
     const node = await startCopy(at("new"), "--json");
     const { address } = (JSON.parse(await node.firstLine()) as { node: { address: string } }).node;
     // A hook that asks a service to reload does not stop it.

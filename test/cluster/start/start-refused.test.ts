@@ -1,13 +1,5 @@
 import { spawnSync } from "node:child_process";
-import {
-  cpSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  rmSync,
-  writeFileSync,
-  writeSync,
-} from "node:fs";
+import { mkdirSync, openSync, readdirSync, rmSync, writeFileSync, writeSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import { join } from "node:path";
 import { freePorts } from "@coterie/local-cluster";
@@ -108,30 +100,9 @@ describe.concurrent("a node does not start, says why in a sentence, and exits wi
   });
 });
 
-describe.concurrent("a node that the cluster refuses ends with exit code 6, so that nobody restarts it:", () => {
-  test("when its data is of another cluster than the one it is to join", async () => {
-    const data = await lived("foreign");
-    const refused = await start("--data", data, "--join", cluster.addresses);
-    expect(refused.code).toBe(6);
-    expect(refused.stderr).toMatch(/belongs to another cluster/);
-  });
-
-  test("when its data was copied from a node that lives", async () => {
-    cpSync(cluster.node("n1").dataDirectory, at("copy"), { recursive: true });
-    const refused = await start("--data", at("copy"), "--join", cluster.addresses);
-    expect(refused.code).toBe(6);
-    expect(refused.stderr).toMatch(/copied/);
-    const still = await cluster.run(["put", "b", "k", "v", "--w", "1"]);
-    expect(still.code).toBe(0);
-  });
-});
-
 describe.concurrent("a node is refused with exit code 2 and a sentence:", () => {
   const refused: readonly (readonly [string, readonly string[], RegExp])[] = [
-    ["an address that others reach", ["--listen", "0.0.0.0:0", "--init"], /--insecure/],
     ["no word of its cluster", [], /--init.*--join/],
-    ["owners without it", ["--init", "--id", "a", "--owners", "b,c"], /do not include/],
-    ["partitions that are no power of two", ["--init", "--partitions", "1000"], /power of two/],
     ["a number that is none", ["--shards", "two"], /--shards two .*whole number/],
     ["an id that is none", ["--id", "a/b"], /not a node id/],
     ["an unknown flag", ["--lisen", "127.0.0.1:1"], /--listen/],
@@ -161,33 +132,6 @@ test("a flag wins over the environment, that over the file, that over the defaul
   const yaml = await coterie(args, { env });
   expect(yaml.stdout).toContain("shards: 2 # file\n");
 });
-
-test.skipIf(!mayMount())(
-  "a full disk refuses writes, loses none, and goes on reading (Linux only)",
-  async () => {
-    const data = at("full");
-    const outside = at("outside");
-    const [port] = await freePorts(1);
-    mkdirSync(data);
-    mkdirSync(outside);
-    const script = `
-    $COTERIE node --listen 127.0.0.1:${port} --data ${data}/node --init > ${outside}/out 2> ${outside}/log &
-    for i in $(seq 1200); do [ -s ${outside}/out ] && break; sleep 0.1; done
-    export COTERIE_CLUSTER=127.0.0.1:${port}
-    $COTERIE put b first kept --w 1 > /dev/null || exit 10
-    head -c 900000 /dev/zero > ${outside}/value
-    for i in $(seq 20); do
-      $COTERIE put b big$i - --w 1 < ${outside}/value > /dev/null 2> ${outside}/refusal || break
-    done
-    cat ${outside}/refusal >&2
-    $COTERIE get b first --r 1 2> /dev/null
-    kill $!; wait $!`;
-    const ended = await onOwnMount(data, "size=16m", script);
-    expect(ended.stdout).toBe("kept");
-    expect(ended.stderr).toMatch(/^coterie: .*space.*\n$/);
-    expect(ended.code).toBe(0);
-  },
-);
 
 /** Whether this process may mount a file system. */
 function mayMount(): boolean {

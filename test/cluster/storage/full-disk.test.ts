@@ -62,6 +62,7 @@ describe.runIf(isMounted)("a node whose data disk is full", () => {
       "--id",
       "full",
       "--init",
+      "--init-wait-ms=0",
       "--status-listen",
       "127.0.0.1:0",
     ]);
@@ -122,54 +123,59 @@ async function onSmallDisks(): Promise<RealCluster> {
   return cluster;
 }
 
-test.runIf(isMounted)("a drop frees full disks, although clients go on writing", async () => {
-  const cluster = await onSmallDisks();
-  const store = await cluster.connect();
-  onTestFinished(() => store.close());
-  const must = (line: string) =>
-    eventually(async () => expect(await cluster.run(line.split(" "))).toMatchObject({ code: 0 }));
-  const degraded = async (): Promise<number> =>
-    (await cluster.run(["status"])).stdout.split("no space left").length - 1;
-  await must("put kept k before");
-  const kept = store.bucket<Uint8Array>("kept", { encoding: "bytes" });
+for (const [mode, valueBytes, tags] of [
+  ["lww", 1_500, ["long"]],
+  ["linearizable", 50_000, []],
+] as const)
+  test.runIf(isMounted)(
+    `a drop of a bucket of mode ${mode} frees full disks, although clients go on writing`,
+    { tags: [...tags] },
+    async () => {
+      const cluster = await onSmallDisks();
+      const store = await cluster.connect();
+      onTestFinished(() => store.close());
+      const must = (line: string) =>
+        eventually(async () =>
+          expect(await cluster.run(line.split(" "))).toMatchObject({ code: 0 }),
+        );
+      const degraded = async (): Promise<number> =>
+        (await cluster.run(["status"])).stdout.split("no space left").length - 1;
+      await must("put kept k before");
+      const kept = store.bucket<Uint8Array>("kept", { encoding: "bytes" });
 
-  for (const [mode, valueBytes] of [
-    ["lww", 1_500],
-    ["linearizable", 50_000],
-  ] as const) {
-    await must(`bucket create ${mode} --mode ${mode}`);
-    if (mode === "lww") await must("feed enable lww");
-    const big =
-      mode === "lww"
-        ? store.bucket<Uint8Array>(mode, { encoding: "bytes", merge: mode })
-        : store.bucket(mode, { encoding: "bytes", mode });
-    let keys = 0;
-    const fill = async (): Promise<void> => {
-      while (keys < 50_000) await big.put(`k${keys++}`, randomBytes(valueBytes));
-    };
-    // A full shard can regain room by itself, when rows leave its commit log. Then it is filled again.
-    await eventually(async () => {
-      await Promise.allSettled(Array.from({ length: 32 }, fill));
-      expect(await degraded()).toBeGreaterThanOrEqual(2);
-      await expect(big.put("small", randomBytes(1))).rejects.toThrow(/no space left for .*n\d/);
-    });
-    await cluster.kill("n1");
-    await cluster.restart("n1");
+      await must(`bucket create ${mode} --mode ${mode}`);
+      if (mode === "lww") await must("feed enable lww");
+      const big =
+        mode === "lww"
+          ? store.bucket<Uint8Array>(mode, { encoding: "bytes", merge: mode })
+          : store.bucket(mode, { encoding: "bytes", mode });
+      let keys = 0;
+      const fill = async (): Promise<void> => {
+        while (keys < 50_000) await big.put(`k${keys++}`, randomBytes(valueBytes));
+      };
+      // A full shard can regain room by itself, when rows leave its commit log. Then it is filled again.
+      await eventually(async () => {
+        await Promise.allSettled(Array.from({ length: 32 }, fill));
+        expect(await degraded()).toBeGreaterThanOrEqual(2);
+        await expect(big.put("small", randomBytes(1))).rejects.toThrow(/no space left for .*n\d/);
+      });
+      await cluster.kill("n1");
+      await cluster.restart("n1");
 
-    let isDropped = false;
-    const writing = (async () => {
-      for (let times = 0; times < 100 && !isDropped; times++)
-        await kept.put(`${mode}${times}`, randomBytes(10_000), "unseen").catch(() => sleep(10));
-    })();
-    await must(`bucket drop ${mode} --yes`);
-    isDropped = true;
-    await writing;
-    await eventually(async () => expect(await degraded()).toBe(0));
-    await must(`put kept after-${mode} value --w 3`);
-  }
-  expect((await cluster.run(["get", "kept", "k"])).stdout).toBe("before");
-  await eventually(async () => {
-    const { nodes } = JSON.parse((await cluster.run(["status", "--json"])).stdout);
-    for (const { diskBytes } of nodes) expect(diskBytes).toBeLessThan(5 << 20);
-  });
-});
+      let isDropped = false;
+      const writing = (async () => {
+        for (let times = 0; times < 100 && !isDropped; times++)
+          await kept.put(`${mode}${times}`, randomBytes(10_000), "unseen").catch(() => sleep(10));
+      })();
+      await must(`bucket drop ${mode} --yes`);
+      isDropped = true;
+      await writing;
+      await eventually(async () => expect(await degraded()).toBe(0));
+      await must(`put kept after-${mode} value --w 3`);
+      expect((await cluster.run(["get", "kept", "k"])).stdout).toBe("before");
+      await eventually(async () => {
+        const { nodes } = JSON.parse((await cluster.run(["status", "--json"])).stdout);
+        for (const { diskBytes } of nodes) expect(diskBytes).toBeLessThan(5 << 20);
+      });
+    },
+  );

@@ -15,6 +15,7 @@ describe.runIf(canPreload)("a share without locks (skipped without Linux and a c
   const nodeOn = (data: string) => [
     "node",
     "--init",
+    "--init-wait-ms=0",
     "--replicas-default",
     "1",
     "--listen",

@@ -15,7 +15,7 @@ const LONGEST = [
   "fresh-seeds",
   "seeds",
   "mixed-builds",
-  "split-views",
+  "old-clusters",
   "full-disk",
   "bad-network",
   "host-names",

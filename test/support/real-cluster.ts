@@ -60,6 +60,7 @@ export abstract class Cluster {
   abstract readonly nodes: readonly { readonly id: string; readonly address: string }[];
   readonly #directory = temporaryDirectory(DATA_PARENT);
 
+  abstract node(id: string): { readonly id: string; readonly address: string };
   abstract kill(...ids: string[]): Promise<void>;
   abstract restart(...ids: string[]): Promise<void>;
   abstract settled(): Promise<void>;
@@ -113,8 +114,8 @@ export abstract class Cluster {
 }
 
 /**
- * A cluster with a process for each node. A node takes a second of CPU to start, so a test that needs no signals, files,
- * logs or TLS of a node uses `MemoryCluster`.
+ * A cluster with a process for each node. A node takes a second of CPU to start, so a test that needs no signals,
+ * files, logs or TLS of a node uses `MemoryCluster`.
  */
 export class RealCluster extends Cluster {
   readonly nodes: readonly RealNode[];

@@ -1,8 +1,8 @@
 // Checks every package as a user gets it. The package is packed and checked by publint and are-the-types-wrong. Then it
 // is installed in an empty project outside the workspace, where the snippet of its README is run and type-checked.
-// If all checks pass, the files for a registry are kept in the folder that the argument names, if there is one. A release
-// names one. Without it, only the packages for use are installed alone, are-the-types-wrong checks a sample, and the
-// files for a registry are not installed together.
+// If all checks pass, the files for a registry are kept in the folder that the argument names, if there is one. A
+// release names one. Without it, only the packages for use are installed alone, are-the-types-wrong checks a sample,
+// and the files for a registry are not installed together.
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

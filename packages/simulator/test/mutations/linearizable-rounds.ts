@@ -1,4 +1,5 @@
-// The rules of docs/internals/linearizable-rounds.md: the numbered rules, and the tables of floors and of reads after a new epoch.
+// The rules of docs/internals/linearizable-rounds.md: the numbered rules, and the tables of floors and of reads after a
+// new epoch.
 import { edit, type Mutation, mutation, scenario, unitTest } from "./mutation.ts";
 
 export const LINEARIZABLE_ROUNDS: readonly Mutation[] = [

@@ -1,5 +1,5 @@
-import { COUNTERS, NO_BALLOT } from "@coterie/caspaxos";
 // Translates between the messages of linearizable keys and the types of `@coterie/quorum` and `@coterie/shard-engine`.
+import { COUNTERS, NO_BALLOT } from "@coterie/caspaxos";
 import type { RowKey } from "@coterie/core";
 import type { Failed, LinearizableState } from "@coterie/quorum";
 import { visibleVersion } from "@coterie/quorum/internal";
